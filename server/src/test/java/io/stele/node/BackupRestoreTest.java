@@ -17,7 +17,7 @@ import io.stele.backup.restore.Target;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.node.SimCluster.Member;
-import io.stele.node.snapshot.RevisionJump;
+import io.stele.node.recovery.rules.RevisionJump;
 import io.stele.server.cli.Main;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.UnsupportedVersionException;

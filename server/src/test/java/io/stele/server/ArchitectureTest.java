@@ -26,7 +26,7 @@ import io.stele.machine.index.Indexes;
 import io.stele.machine.kv.OperationCounts;
 import io.stele.machine.legacy.DowngradeTarget;
 import io.stele.node.Node;
-import io.stele.node.metadata.MemberMetadata;
+import io.stele.node.log.MemberMetadata;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.Wal;

@@ -2,12 +2,13 @@ package io.stele.node;
 
 import io.stele.machine.ApplyBatch;
 import io.stele.machine.kv.ReplyEncoder;
-import io.stele.node.agent.CycleTime;
-import io.stele.node.backup.BackupHooks;
 import io.stele.node.diagnostics.Diagnostics;
 import io.stele.node.leadership.DiskHealth.ApplyWait;
 import io.stele.node.log.ReplicatedLog;
+import io.stele.node.platform.CycleTime;
 import io.stele.node.read.ViewPublisher;
+import io.stele.node.snapshot.BackupHooks;
+import io.stele.node.state.EntryFetches;
 import io.stele.node.state.StateStore;
 import io.stele.node.write.Completions;
 import io.stele.protocol.Crc32c;

@@ -1,10 +1,10 @@
 package io.stele.node;
 
-import io.stele.node.agent.PacedIdleStrategy;
-import io.stele.node.agent.ParkingIdleStrategy;
-import io.stele.node.agent.ReaderThreads;
-import io.stele.node.agent.Wakeable;
-import io.stele.node.backup.BackupThread;
+import io.stele.node.platform.PacedIdleStrategy;
+import io.stele.node.platform.ParkingIdleStrategy;
+import io.stele.node.platform.ReaderThreads;
+import io.stele.node.platform.Wakeable;
+import io.stele.node.snapshot.BackupThread;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;

@@ -1,13 +1,13 @@
 package io.stele.node;
 
-import io.stele.node.agent.CycleTime;
-import io.stele.node.backup.BackupHooks;
 import io.stele.node.diagnostics.Diagnostics;
+import io.stele.node.log.NodeConfig;
 import io.stele.node.log.ReplicatedLog;
-import io.stele.node.member.PeerRegistry;
-import io.stele.node.member.TimelineCheck;
+import io.stele.node.peer.PeerRegistry;
+import io.stele.node.platform.CycleTime;
+import io.stele.node.recovery.TimelineCheck;
 import io.stele.node.request.RequestPipeline;
-import io.stele.node.settings.NodeConfig;
+import io.stele.node.snapshot.BackupHooks;
 import io.stele.node.state.StateStore;
 
 /** The main owners of the node's state, with the settings and observers that they share. Used for wiring only. */

@@ -2,12 +2,12 @@ package io.stele.node;
 
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
-import io.stele.node.counters.RoundTrips;
 import io.stele.node.log.ReplicatedLog;
-import io.stele.node.member.Peers;
 import io.stele.node.peer.CommitNotice;
 import io.stele.node.peer.MessageWriter;
+import io.stele.node.peer.Peers;
 import io.stele.node.peer.PendingAppend;
+import io.stele.node.peer.RoundTrips;
 import io.stele.node.read.ViewPublisher;
 import io.stele.node.snapshot.SnapshotSenders;
 import io.stele.protocol.LongBuffer;

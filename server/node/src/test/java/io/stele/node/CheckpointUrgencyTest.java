@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.node.SimCluster.Member;
-import io.stele.node.agent.DiskPace.Speed;
+import io.stele.node.platform.DiskPace.Speed;
 import io.stele.protocol.codec.MemberOperation;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;

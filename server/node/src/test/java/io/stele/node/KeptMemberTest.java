@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.node.SimCluster.Member;
-import io.stele.node.lineage.KeptMember;
+import io.stele.node.recovery.rules.KeptMember;
 import io.stele.node.state.SetAsideStates;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.MemberOperation;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.FeatureLevel;
 import io.stele.node.SimCluster.Member;
-import io.stele.node.lineage.MemberTimeline;
-import io.stele.node.lineage.SupersededTimelines;
-import io.stele.node.lineage.TimelineFile;
-import io.stele.node.lineage.TimelineReport;
+import io.stele.node.recovery.rules.MemberTimeline;
+import io.stele.node.recovery.rules.SupersededTimelines;
+import io.stele.node.recovery.rules.TimelineFile;
+import io.stele.node.recovery.rules.TimelineReport;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.codec.MemberOperation;
 import io.stele.protocol.codec.MessageHeaderDecoder;

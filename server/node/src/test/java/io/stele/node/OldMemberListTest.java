@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.node.SimCluster.Member;
-import io.stele.node.lineage.KeptMember;
-import io.stele.node.lineage.MemberTimeline;
-import io.stele.node.lineage.TimelineQuery;
+import io.stele.node.recovery.rules.KeptMember;
+import io.stele.node.recovery.rules.LogEnd;
+import io.stele.node.recovery.rules.MemberTimeline;
+import io.stele.node.recovery.rules.TimelineQuery;
 import io.stele.node.state.SetAsideStates;
-import io.stele.node.survivor.LogEnd;
 import io.stele.protocol.codec.MemberOperation;
 import io.stele.settings.MemberRules;
 import io.stele.storage.file.FileStore;

@@ -1,9 +1,9 @@
 package io.stele.server.cli;
 
 import io.stele.machine.StateBootstrap;
-import io.stele.node.ClusterBootstrap;
 import io.stele.node.platform.LinuxPageCache;
 import io.stele.node.platform.NativeLibraries;
+import io.stele.node.snapshot.ClusterBootstrap;
 import io.stele.protocol.DirectoryTree;
 import io.stele.server.check.DirectoryCheck;
 import io.stele.settings.ClusterConfig;

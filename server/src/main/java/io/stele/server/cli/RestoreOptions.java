@@ -1,8 +1,8 @@
 package io.stele.server.cli;
 
 import io.stele.backup.snapshot.RestoreSource;
-import io.stele.node.lineage.SupersededTimelines;
-import io.stele.node.snapshot.RevisionJump;
+import io.stele.node.recovery.rules.RevisionJump;
+import io.stele.node.recovery.rules.SupersededTimelines;
 import io.stele.node.snapshot.SnapshotRestore;
 import io.stele.server.config.DefaultDataDirectory;
 import io.stele.server.directory.FormerTimeline;

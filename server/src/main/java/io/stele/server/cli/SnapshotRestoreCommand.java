@@ -5,7 +5,7 @@ import io.stele.backup.snapshot.RestoreSource;
 import io.stele.backup.snapshot.SteleSnapshotSource;
 import io.stele.machine.MachineRestore;
 import io.stele.node.platform.EvictionBehind;
-import io.stele.node.snapshot.RevisionJump;
+import io.stele.node.recovery.rules.RevisionJump;
 import io.stele.protocol.snapshot.SnapshotReader;
 import io.stele.server.host.FileAccess;
 import io.stele.settings.ConfigException;

@@ -1,7 +1,7 @@
 package io.stele.server.config;
 
 import io.stele.node.Node;
-import io.stele.node.lineage.KeptMember;
+import io.stele.node.recovery.rules.KeptMember;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

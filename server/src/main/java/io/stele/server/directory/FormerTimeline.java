@@ -2,12 +2,12 @@ package io.stele.server.directory;
 
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MachineMetadata;
-import io.stele.node.lineage.MemberTimeline;
-import io.stele.node.lineage.SupersededTimelines;
-import io.stele.node.lineage.TimelineFile;
-import io.stele.node.lineage.TimelineReport;
-import io.stele.node.lineage.TimelineReportDescriptor;
-import io.stele.node.metadata.MemberMetadata;
+import io.stele.node.log.MemberMetadata;
+import io.stele.node.recovery.rules.MemberTimeline;
+import io.stele.node.recovery.rules.SupersededTimelines;
+import io.stele.node.recovery.rules.TimelineFile;
+import io.stele.node.recovery.rules.TimelineReport;
+import io.stele.node.recovery.rules.TimelineReportDescriptor;
 import io.stele.node.state.SetAsideStates;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;

@@ -1,6 +1,6 @@
 package io.stele.server.host;
 
-import io.stele.node.lineage.TimelineReportDescriptor;
+import io.stele.node.recovery.rules.TimelineReportDescriptor;
 import io.stele.protocol.DurableFiles;
 import io.stele.settings.InitialMember;
 import io.stele.transport.tls.CertificateFiles;

@@ -1,7 +1,7 @@
 package io.stele.server.host;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.node.survivor.Survivor;
+import io.stele.node.recovery.rules.Survivor;
 import io.stele.server.config.LaunchSettings;
 import io.stele.server.directory.SetAside;
 import io.stele.server.lifecycle.HostStop;

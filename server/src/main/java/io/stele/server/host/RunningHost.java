@@ -2,7 +2,7 @@ package io.stele.server.host;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stele.node.Node;
-import io.stele.node.lineage.MemberTimeline;
+import io.stele.node.recovery.rules.MemberTimeline;
 import io.stele.server.directory.FormerTimeline;
 import io.stele.settings.ConfigException;
 import io.stele.settings.InitialMember;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.machine.record.MemberRecord.Mark;
-import io.stele.node.lineage.MemberTimeline;
-import io.stele.node.lineage.TimelineQueryDescriptor;
-import io.stele.node.lineage.TimelineReport;
-import io.stele.node.lineage.TimelineReportDescriptor;
-import io.stele.node.survivor.LogEnd;
-import io.stele.node.survivor.Survivor;
+import io.stele.node.recovery.rules.LogEnd;
+import io.stele.node.recovery.rules.MemberTimeline;
+import io.stele.node.recovery.rules.Survivor;
+import io.stele.node.recovery.rules.TimelineQueryDescriptor;
+import io.stele.node.recovery.rules.TimelineReport;
+import io.stele.node.recovery.rules.TimelineReportDescriptor;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.ErrorTexts;
 import io.stele.protocol.MalformedMessageException;

@@ -1,8 +1,8 @@
 package io.stele.server.join;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.node.Joining;
-import io.stele.node.state.NodeIdentity;
+import io.stele.node.log.NodeIdentity;
+import io.stele.node.peer.Joining;
 import io.stele.settings.ClusterConfig;
 import io.stele.settings.ConfigException;
 import io.stele.settings.InitialMember;

@@ -1,8 +1,8 @@
 package io.stele.server.join;
 
-import io.stele.node.lineage.MemberTimeline;
-import io.stele.node.lineage.TimelineQuery;
-import io.stele.node.lineage.TimelineReport;
+import io.stele.node.recovery.rules.MemberTimeline;
+import io.stele.node.recovery.rules.TimelineQuery;
+import io.stele.node.recovery.rules.TimelineReport;
 import io.stele.settings.ConfigException;
 import io.stele.settings.ListenUrl;
 import io.stele.transport.peer.PeerDialer;

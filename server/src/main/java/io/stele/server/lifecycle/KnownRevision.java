@@ -5,7 +5,7 @@ import io.stele.backup.CheckedStore;
 import io.stele.backup.RetryPolicy;
 import io.stele.backup.destination.BackupStores;
 import io.stele.machine.record.MemberRecord;
-import io.stele.node.snapshot.RevisionJump;
+import io.stele.node.recovery.rules.RevisionJump;
 import io.stele.protocol.PrintableText;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.network.PeerNetwork;

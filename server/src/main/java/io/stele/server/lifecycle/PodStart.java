@@ -1,8 +1,8 @@
 package io.stele.server.lifecycle;
 
-import io.stele.node.lineage.KeptMember;
-import io.stele.node.lineage.MemberTimeline;
-import io.stele.node.metadata.MemberMetadata;
+import io.stele.node.log.MemberMetadata;
+import io.stele.node.recovery.rules.KeptMember;
+import io.stele.node.recovery.rules.MemberTimeline;
 import io.stele.protocol.PrintableText;
 import io.stele.server.directory.FormerTimeline;
 import io.stele.server.join.AdminConnection;

@@ -1,8 +1,8 @@
 package io.stele.server.lifecycle;
 
-import io.stele.node.lineage.MemberTimeline;
-import io.stele.node.lineage.TimelineQueryRule;
-import io.stele.node.lineage.TimelineReport;
+import io.stele.node.recovery.rules.MemberTimeline;
+import io.stele.node.recovery.rules.TimelineQueryRule;
+import io.stele.node.recovery.rules.TimelineReport;
 import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.Survey;
 import java.io.IOException;

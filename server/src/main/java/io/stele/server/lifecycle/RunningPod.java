@@ -1,7 +1,7 @@
 package io.stele.server.lifecycle;
 
 import io.stele.node.Node;
-import io.stele.node.lineage.KeptMember;
+import io.stele.node.recovery.rules.KeptMember;
 import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRule;

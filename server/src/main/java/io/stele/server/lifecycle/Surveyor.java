@@ -1,9 +1,9 @@
 package io.stele.server.lifecycle;
 
 import io.stele.machine.record.MemberRecord;
-import io.stele.node.lineage.MemberFacts;
-import io.stele.node.lineage.MemberTimeline;
-import io.stele.node.lineage.TimelineReport;
+import io.stele.node.recovery.rules.MemberFacts;
+import io.stele.node.recovery.rules.MemberTimeline;
+import io.stele.node.recovery.rules.TimelineReport;
 import io.stele.protocol.PrintableText;
 import io.stele.server.join.AdminConnection;
 import io.stele.server.join.AdminConnection.MemberList;

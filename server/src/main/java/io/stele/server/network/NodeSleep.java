@@ -1,6 +1,6 @@
 package io.stele.server.network;
 
-import io.stele.node.agent.ParkingIdleStrategy;
+import io.stele.node.platform.ParkingIdleStrategy;
 import io.stele.transport.server.connection.ClientLinkContext;
 import io.stele.transport.server.connection.NettyClientLink;
 import java.util.concurrent.TimeUnit;

@@ -2,7 +2,7 @@ package io.stele.server.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stele.node.member.RollbackDetectedException;
+import io.stele.node.recovery.RollbackDetectedException;
 import io.stele.server.WalDamageException;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.node.SimCluster;
 import io.stele.node.SimCluster.Member;
-import io.stele.node.lineage.MemberTimeline;
-import io.stele.node.lineage.SupersededTimelines;
+import io.stele.node.recovery.rules.MemberTimeline;
+import io.stele.node.recovery.rules.SupersededTimelines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

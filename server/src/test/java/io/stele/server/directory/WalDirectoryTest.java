@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.node.agent.SpaceGuard;
+import io.stele.node.state.SpaceGuard;
 import io.stele.storage.file.BallastedFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;

@@ -21,7 +21,7 @@ import io.stele.client.SteleException;
 import io.stele.client.recipes.WorkQueue;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MachineMetadata;
-import io.stele.node.lineage.TimelineFile;
+import io.stele.node.recovery.rules.TimelineFile;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.protocol.snapshot.SnapshotDescriptor;
 import io.stele.protocol.snapshot.SnapshotException;

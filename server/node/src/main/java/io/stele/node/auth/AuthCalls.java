@@ -2,7 +2,7 @@ package io.stele.node.auth;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.MachineView;
-import io.stele.node.agent.CycleTime;
+import io.stele.node.platform.CycleTime;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.ReadBarrier;
 import io.stele.node.queue.ReplyListener;

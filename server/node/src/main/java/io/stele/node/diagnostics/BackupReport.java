@@ -1,7 +1,6 @@
 package io.stele.node.diagnostics;
 
 import com.google.gson.stream.JsonWriter;
-import io.stele.node.backup.BackupStatus;
 import io.stele.transport.metrics.MetricType;
 import io.stele.transport.metrics.MetricsWriter;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.stele.node.diagnostics;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.node.log.NodeConfig;
 import io.stele.node.queue.Envelope;
-import io.stele.node.settings.NodeConfig;
 import java.util.concurrent.TimeUnit;
 
 /** Collects the signs of whether writes are being committed, for {@link QuorumMonitor}. */

@@ -1,7 +1,7 @@
 package io.stele.node.diagnostics;
 
 import io.stele.machine.request.RequestType;
-import io.stele.node.agent.Durations;
+import io.stele.node.platform.Durations;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.Origin;
 import io.stele.node.queue.PeerConnections;

@@ -2,9 +2,9 @@ package io.stele.node.diagnostics;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.node.log.ReplicatedLog;
-import io.stele.node.member.PeerRegistry;
+import io.stele.node.peer.PeerRegistry;
+import io.stele.node.recovery.rules.LogEnd;
 import io.stele.node.state.StateView;
-import io.stele.node.survivor.LogEnd;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;

@@ -1,7 +1,7 @@
 package io.stele.node.diagnostics;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.node.member.Peers;
+import io.stele.node.peer.Peers;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.slf4j.Logger;

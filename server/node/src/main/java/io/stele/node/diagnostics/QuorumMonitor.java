@@ -1,7 +1,7 @@
 package io.stele.node.diagnostics;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.node.member.Peers;
+import io.stele.node.peer.Peers;
 import io.stele.protocol.codec.MemberProblem;
 import java.util.Arrays;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.stele.machine.request.Availability;
 import io.stele.machine.request.Effect;
 import io.stele.machine.request.RequestType;
 import io.stele.machine.request.RouteRule;
-import io.stele.node.agent.Durations;
+import io.stele.node.platform.Durations;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.Stage;
 import io.stele.protocol.codec.ErrorCode;

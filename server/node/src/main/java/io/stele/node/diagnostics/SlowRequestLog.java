@@ -1,12 +1,12 @@
 package io.stele.node.diagnostics;
 
 import io.stele.machine.request.RequestType;
-import io.stele.node.member.Peers;
+import io.stele.node.log.NodeConfig;
+import io.stele.node.peer.Peers;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.Origin;
 import io.stele.node.queue.PeerConnections;
 import io.stele.node.queue.Stage;
-import io.stele.node.settings.NodeConfig;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.storage.wal.EntryView;
 import io.stele.transport.metrics.GrpcCodes;

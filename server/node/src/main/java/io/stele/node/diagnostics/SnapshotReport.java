@@ -1,9 +1,8 @@
 package io.stele.node.diagnostics;
 
 import com.google.gson.stream.JsonWriter;
-import io.stele.node.counters.SnapshotTransfers;
-import io.stele.node.counters.SnapshotTransfers.Transfer;
-import io.stele.node.member.Peers;
+import io.stele.node.diagnostics.SnapshotTransfers.Transfer;
+import io.stele.node.peer.Peers;
 import io.stele.transport.metrics.MetricType;
 import io.stele.transport.metrics.MetricsWriter;
 import java.io.IOException;

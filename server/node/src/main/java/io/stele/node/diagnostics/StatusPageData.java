@@ -2,11 +2,9 @@ package io.stele.node.diagnostics;
 
 import com.google.gson.stream.JsonWriter;
 import io.stele.machine.record.MemberRecord;
-import io.stele.node.backup.BackupStatus;
-import io.stele.node.counters.SnapshotTransfers;
 import io.stele.node.log.ReplicatedLog;
-import io.stele.node.member.PeerVersion;
-import io.stele.node.member.Peers;
+import io.stele.node.peer.PeerVersion;
+import io.stele.node.peer.Peers;
 import io.stele.node.queue.Accounts;
 import io.stele.node.queue.Stage;
 import io.stele.node.state.StateView;

@@ -1,6 +1,6 @@
 package io.stele.node.diagnostics;
 
-import io.stele.node.agent.BackgroundBudget;
+import io.stele.node.platform.BackgroundBudget;
 import io.stele.node.state.StorageFigures;
 import io.stele.storage.file.DiskWrites;
 import io.stele.transport.metrics.MetricType;

@@ -3,7 +3,7 @@ package io.stele.node.leadership;
 import io.stele.consensus.ElectionPriority;
 import io.stele.consensus.Leadership;
 import io.stele.consensus.WriteDelay;
-import io.stele.node.settings.NodeConfig;
+import io.stele.node.log.NodeConfig;
 import io.stele.node.state.StateView;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;

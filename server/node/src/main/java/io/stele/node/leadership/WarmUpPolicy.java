@@ -1,8 +1,8 @@
 package io.stele.node.leadership;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.node.counters.SnapshotTransfers;
-import io.stele.node.member.Peers;
+import io.stele.node.diagnostics.SnapshotTransfers;
+import io.stele.node.peer.Peers;
 import java.util.concurrent.TimeUnit;
 
 /**

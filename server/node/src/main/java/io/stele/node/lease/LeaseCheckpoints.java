@@ -4,8 +4,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.record.LeaseRecord;
+import io.stele.node.log.NodeConfig;
 import io.stele.node.queue.InternalRequests;
-import io.stele.node.settings.NodeConfig;
 import io.stele.node.state.StateView;
 import io.stele.protocol.codec.LeaseCheckpointRequestEncoder;
 import io.stele.protocol.codec.MessageHeaderEncoder;

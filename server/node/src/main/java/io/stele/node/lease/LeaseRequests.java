@@ -1,7 +1,7 @@
 package io.stele.node.lease;
 
 import io.stele.machine.request.RequestType;
-import io.stele.node.counters.NodeCounters;
+import io.stele.node.diagnostics.NodeCounters;
 import io.stele.node.lease.LeaseTimers.State;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.Origin;

@@ -1,8 +1,6 @@
 package io.stele.node.log;
 
-import io.stele.node.agent.SyncAgent;
-import io.stele.node.agent.Wakeable;
-import io.stele.node.metadata.MemberMetadata;
+import io.stele.node.platform.Wakeable;
 import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.SavedCommit;
 import io.stele.storage.wal.Wal;

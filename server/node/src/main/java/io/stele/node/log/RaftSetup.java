@@ -6,8 +6,6 @@ import io.stele.consensus.Raft;
 import io.stele.consensus.RaftConfig;
 import io.stele.consensus.RaftTrace;
 import io.stele.membership.Membership;
-import io.stele.node.metadata.MemberMetadata;
-import io.stele.node.settings.NodeConfig;
 import io.stele.settings.ServerConfig;
 import io.stele.storage.wal.Wal;
 

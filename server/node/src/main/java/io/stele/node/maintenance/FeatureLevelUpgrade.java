@@ -2,10 +2,10 @@ package io.stele.node.maintenance;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.FeatureLevel;
-import io.stele.node.member.FirstLevel;
-import io.stele.node.member.PeerVersion;
-import io.stele.node.member.Peers;
-import io.stele.node.metadata.MemberLevel;
+import io.stele.node.log.MemberLevel;
+import io.stele.node.peer.FirstLevel;
+import io.stele.node.peer.PeerVersion;
+import io.stele.node.peer.Peers;
 import io.stele.node.queue.InternalRequests;
 import io.stele.node.state.StateView;
 import io.stele.protocol.codec.FeatureLevelRequestEncoder;

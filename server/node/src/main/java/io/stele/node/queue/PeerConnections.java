@@ -1,6 +1,6 @@
 package io.stele.node.queue;
 
-import io.stele.node.member.Peers;
+import io.stele.node.peer.Peers;
 import io.stele.protocol.LongBuffer;
 import io.stele.protocol.ReplySplitter;
 import io.stele.protocol.SendResult;

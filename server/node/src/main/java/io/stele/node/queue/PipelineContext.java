@@ -1,9 +1,9 @@
 package io.stele.node.queue;
 
-import io.stele.node.agent.CycleTime;
+import io.stele.node.log.NodeConfig;
 import io.stele.node.log.ReplicatedLog;
-import io.stele.node.member.Peers;
-import io.stele.node.settings.NodeConfig;
+import io.stele.node.peer.Peers;
+import io.stele.node.platform.CycleTime;
 import io.stele.node.state.StateView;
 import java.util.function.Consumer;
 

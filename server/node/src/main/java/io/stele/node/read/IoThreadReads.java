@@ -1,10 +1,10 @@
 package io.stele.node.read;
 
 import io.stele.machine.auth.ReadableKeys;
-import io.stele.node.agent.CycleTime;
 import io.stele.node.auth.AccessControl;
 import io.stele.node.diagnostics.Diagnostics;
 import io.stele.node.diagnostics.HitStats;
+import io.stele.node.platform.CycleTime;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.Origin;
 import io.stele.node.queue.PeerConnections;

@@ -1,8 +1,8 @@
 package io.stele.node.read;
 
-import io.stele.node.agent.CycleQuota;
-import io.stele.node.agent.CycleTime;
 import io.stele.node.auth.AccessControl;
+import io.stele.node.platform.CycleQuota;
+import io.stele.node.platform.CycleTime;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.FairQueue;
 import io.stele.node.queue.RequestQueue;

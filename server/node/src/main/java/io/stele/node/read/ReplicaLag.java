@@ -2,8 +2,8 @@ package io.stele.node.read;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.cluster.MemberTable;
+import io.stele.node.log.NodeConfig;
 import io.stele.node.queue.ReadBarrier;
-import io.stele.node.settings.NodeConfig;
 import io.stele.node.state.StateView;
 import io.stele.protocol.codec.ErrorCode;
 import java.util.OptionalLong;

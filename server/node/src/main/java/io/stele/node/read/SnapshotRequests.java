@@ -2,11 +2,11 @@ package io.stele.node.read;
 
 import io.stele.backup.etcd.EtcdExport;
 import io.stele.backup.snapshot.SnapshotContent;
+import io.stele.node.log.NodeConfig;
+import io.stele.node.log.NodeIdentity;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.Responder;
-import io.stele.node.settings.NodeConfig;
 import io.stele.node.snapshot.ClientSnapshot;
-import io.stele.node.state.NodeIdentity;
 import io.stele.node.state.StateView;
 import io.stele.settings.SnapshotFormat;
 import org.agrona.collections.MutableInteger;

@@ -2,8 +2,8 @@ package io.stele.node.request;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.RequestLevel;
-import io.stele.node.member.Peers;
-import io.stele.node.metadata.MemberLevel;
+import io.stele.node.log.MemberLevel;
+import io.stele.node.peer.Peers;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.PipelineContext;
 import io.stele.node.queue.ReadBarrier;

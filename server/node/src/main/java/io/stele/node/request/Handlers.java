@@ -1,7 +1,7 @@
 package io.stele.node.request;
 
 import io.stele.node.auth.AccessControl;
-import io.stele.node.counters.NodeCounters;
+import io.stele.node.diagnostics.NodeCounters;
 import io.stele.node.diagnostics.Reports;
 import io.stele.node.lease.LeaseRequests;
 import io.stele.node.queue.Envelope;
@@ -16,6 +16,7 @@ import io.stele.node.read.RangeScans;
 import io.stele.node.read.SnapshotRequests;
 import io.stele.node.read.WaitingReads;
 import io.stele.node.read.WaitingReads.Need;
+import io.stele.node.recovery.TimelineRequests;
 import io.stele.node.state.StateView;
 import io.stele.node.write.HeldRequests;
 import io.stele.node.write.MemberRequests;

@@ -2,11 +2,11 @@ package io.stele.node.request;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.index.Selection;
+import io.stele.node.log.NodeConfig;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.PipelineContext;
 import io.stele.node.queue.Responder;
 import io.stele.node.read.ReplicaLag;
-import io.stele.node.settings.NodeConfig;
 import io.stele.node.state.StateView;
 import io.stele.node.watch.NewWatch;
 import io.stele.node.watch.WatchHub;

@@ -3,7 +3,7 @@ package io.stele.node.snapshot;
 import io.stele.backup.snapshot.SnapshotContent;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
-import io.stele.node.state.NodeIdentity;
+import io.stele.node.log.NodeIdentity;
 import io.stele.node.state.StateView;
 import io.stele.storage.page.io.Fetch;
 import io.stele.storage.page.layout.Slice;

@@ -1,7 +1,7 @@
 package io.stele.node.snapshot;
 
-import io.stele.node.metadata.MemberMetadata;
-import io.stele.node.state.NodeIdentity;
+import io.stele.node.log.MemberMetadata;
+import io.stele.node.log.NodeIdentity;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.wal.Wal;
 import io.stele.storage.wal.WalContext;

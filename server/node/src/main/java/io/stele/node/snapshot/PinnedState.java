@@ -3,7 +3,7 @@ package io.stele.node.snapshot;
 import io.stele.backup.snapshot.SnapshotChunk;
 import io.stele.backup.snapshot.SnapshotEntries;
 import io.stele.machine.MachineView;
-import io.stele.node.state.NodeIdentity;
+import io.stele.node.log.NodeIdentity;
 import io.stele.node.state.StateView;
 import io.stele.protocol.snapshot.SnapshotDescriptor;
 import io.stele.protocol.snapshot.SnapshotHeader;

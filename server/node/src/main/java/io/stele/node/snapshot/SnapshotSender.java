@@ -2,8 +2,8 @@ package io.stele.node.snapshot;
 
 import io.stele.backup.snapshot.SnapshotEntries;
 import io.stele.consensus.RaftStatus;
-import io.stele.node.counters.SnapshotTransfers;
-import io.stele.node.member.Peers;
+import io.stele.node.diagnostics.SnapshotTransfers;
+import io.stele.node.peer.Peers;
 import io.stele.node.state.StateView;
 import io.stele.protocol.SendResult;
 import io.stele.storage.page.PageStoreContext;

@@ -1,10 +1,10 @@
 package io.stele.node.snapshot;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.node.counters.SnapshotTransfers;
+import io.stele.node.diagnostics.SnapshotTransfers;
+import io.stele.node.log.NodeConfig;
 import io.stele.node.log.ReplicatedLog;
-import io.stele.node.member.Peers;
-import io.stele.node.settings.NodeConfig;
+import io.stele.node.peer.Peers;
 import io.stele.node.state.StateView;
 import io.stele.protocol.MalformedMessageException;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;

@@ -2,7 +2,7 @@ package io.stele.node.snapshot;
 
 import io.stele.backup.snapshot.SnapshotChunk;
 import io.stele.backup.snapshot.SnapshotContent;
-import io.stele.node.state.NodeIdentity;
+import io.stele.node.log.NodeIdentity;
 import io.stele.node.state.StateView;
 import io.stele.protocol.snapshot.SnapshotWriter;
 import io.stele.storage.page.layout.Slice;

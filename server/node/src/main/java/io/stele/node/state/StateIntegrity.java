@@ -1,6 +1,6 @@
 package io.stele.node.state;
 
-import io.stele.node.metadata.MemberMetadata;
+import io.stele.node.log.MemberMetadata;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

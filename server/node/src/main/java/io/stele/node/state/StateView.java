@@ -2,7 +2,7 @@ package io.stele.node.state;
 
 import io.stele.machine.MachineView;
 import io.stele.machine.kv.HistoryHash;
-import io.stele.node.agent.Durations;
+import io.stele.node.platform.Durations;
 import io.stele.storage.page.ReadView;
 
 /** The read side of the {@link StateStore}. */

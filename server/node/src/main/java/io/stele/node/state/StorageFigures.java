@@ -1,7 +1,7 @@
 package io.stele.node.state;
 
-import io.stele.node.agent.BackgroundBudget;
-import io.stele.node.agent.DiskPace;
+import io.stele.node.platform.BackgroundBudget;
+import io.stele.node.platform.DiskPace;
 import io.stele.storage.file.DiskWrites;
 
 /**

@@ -3,7 +3,7 @@ package io.stele.node.write;
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.StateMachine;
 import io.stele.machine.kv.ReplyEncoder;
-import io.stele.node.counters.NodeCounters;
+import io.stele.node.diagnostics.NodeCounters;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.Responder;
 import io.stele.protocol.ApiError;

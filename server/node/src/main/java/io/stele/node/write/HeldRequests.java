@@ -1,7 +1,7 @@
 package io.stele.node.write;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.node.member.Peers;
+import io.stele.node.peer.Peers;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.FairQueue;
 import io.stele.node.queue.LeaderlessErrors;

@@ -1,17 +1,17 @@
 package io.stele.node.write;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.node.counters.NodeCounters;
+import io.stele.node.diagnostics.NodeCounters;
+import io.stele.node.log.NodeConfig;
 import io.stele.node.log.RaftSetup;
 import io.stele.node.log.ReplicatedLog;
-import io.stele.node.member.Peers;
+import io.stele.node.peer.Peers;
 import io.stele.node.queue.Envelope;
 import io.stele.node.queue.PipelineContext;
 import io.stele.node.queue.Responder;
 import io.stele.node.read.LongReplies;
 import io.stele.node.read.ReplicaLag;
 import io.stele.node.read.SpaceDemand;
-import io.stele.node.settings.NodeConfig;
 import io.stele.node.state.StateView;
 import io.stele.transport.server.limit.HeldWriters;
 import java.util.function.Consumer;

@@ -1,9 +1,9 @@
 package io.stele.node.write;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.node.log.NodeConfig;
 import io.stele.node.log.RaftSetup;
 import io.stele.node.queue.Envelope;
-import io.stele.node.settings.NodeConfig;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,16 +1,16 @@
 package io.stele.node.sim;
 
 import io.stele.index.sim.HeapKeyIndex;
-import io.stele.node.Joining;
 import io.stele.node.Node;
 import io.stele.node.NodeContext;
-import io.stele.node.agent.Wakeable;
-import io.stele.node.lineage.KeptMember;
-import io.stele.node.lineage.MemberTimeline;
-import io.stele.node.lineage.TimelineQueryDescriptor;
-import io.stele.node.lineage.TimelineReport;
-import io.stele.node.state.NodeIdentity;
-import io.stele.node.survivor.LogEnd;
+import io.stele.node.log.NodeIdentity;
+import io.stele.node.peer.Joining;
+import io.stele.node.platform.Wakeable;
+import io.stele.node.recovery.rules.KeptMember;
+import io.stele.node.recovery.rules.LogEnd;
+import io.stele.node.recovery.rules.MemberTimeline;
+import io.stele.node.recovery.rules.TimelineQueryDescriptor;
+import io.stele.node.recovery.rules.TimelineReport;
 import io.stele.protocol.TimelineMark;
 import io.stele.settings.ClusterConfig;
 import io.stele.settings.InitialMember;

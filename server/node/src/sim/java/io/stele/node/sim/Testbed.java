@@ -1,8 +1,8 @@
 package io.stele.node.sim;
 
-import io.stele.node.Joining;
-import io.stele.node.lineage.MemberTimeline;
-import io.stele.node.lineage.TimelineReport;
+import io.stele.node.peer.Joining;
+import io.stele.node.recovery.rules.MemberTimeline;
+import io.stele.node.recovery.rules.TimelineReport;
 import io.stele.settings.InitialMember;
 import io.stele.settings.ListenUrl;
 import io.stele.transport.peer.sim.SimPeerFaults;

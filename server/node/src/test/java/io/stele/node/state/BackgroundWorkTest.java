@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.index.AbsentKeyIndex;
 import io.stele.machine.MachineFixture;
 import io.stele.machine.model.Request;
-import io.stele.node.agent.BackgroundBudget;
+import io.stele.node.platform.BackgroundBudget;
 import io.stele.node.state.BackgroundWork.Need;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;

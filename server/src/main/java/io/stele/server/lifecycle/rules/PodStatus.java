@@ -1,6 +1,6 @@
 package io.stele.server.lifecycle.rules;
 
-import io.stele.node.survivor.Survivor;
+import io.stele.node.recovery.rules.Survivor;
 import java.util.List;
 
 /**

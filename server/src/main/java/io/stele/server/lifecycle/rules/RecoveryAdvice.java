@@ -1,6 +1,6 @@
 package io.stele.server.lifecycle.rules;
 
-import io.stele.node.survivor.LogEnd;
+import io.stele.node.recovery.rules.LogEnd;
 import io.stele.storage.wal.TimelineId;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

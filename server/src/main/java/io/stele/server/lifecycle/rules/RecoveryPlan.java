@@ -1,8 +1,8 @@
 package io.stele.server.lifecycle.rules;
 
-import io.stele.node.lineage.KeptMember;
-import io.stele.node.survivor.DiskSpace;
-import io.stele.node.survivor.Survivor;
+import io.stele.node.recovery.rules.DiskSpace;
+import io.stele.node.recovery.rules.KeptMember;
+import io.stele.node.recovery.rules.Survivor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.stele.server.lifecycle.rules;
 
-import io.stele.node.survivor.LogEnd;
-import io.stele.node.survivor.Survivor;
+import io.stele.node.recovery.rules.LogEnd;
+import io.stele.node.recovery.rules.Survivor;
 import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
 import io.stele.storage.wal.TimelineId;
 import java.util.ArrayList;

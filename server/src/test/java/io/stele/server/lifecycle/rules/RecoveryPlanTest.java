@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.node.survivor.DiskSpace;
-import io.stele.node.survivor.LogEnd;
-import io.stele.node.survivor.Survivor;
+import io.stele.node.recovery.rules.DiskSpace;
+import io.stele.node.recovery.rules.LogEnd;
+import io.stele.node.recovery.rules.Survivor;
 import io.stele.server.lifecycle.rules.PodStatus.State;
 import io.stele.storage.wal.TimelineId;
 import java.util.ArrayList;

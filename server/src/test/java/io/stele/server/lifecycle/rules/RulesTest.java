@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.node.survivor.LogEnd;
-import io.stele.node.survivor.Survivor;
+import io.stele.node.recovery.rules.LogEnd;
+import io.stele.node.recovery.rules.Survivor;
 import io.stele.server.lifecycle.rules.PodStatus.State;
 import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
 import io.stele.storage.wal.TimelineId;

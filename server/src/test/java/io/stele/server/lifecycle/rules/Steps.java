@@ -2,8 +2,8 @@ package io.stele.server.lifecycle.rules;
 
 import static io.stele.server.lifecycle.rules.Event.require;
 
-import io.stele.node.survivor.LogEnd;
-import io.stele.node.survivor.Survivor;
+import io.stele.node.recovery.rules.LogEnd;
+import io.stele.node.recovery.rules.Survivor;
 import io.stele.server.lifecycle.rules.StartRule.Action;
 import io.stele.server.lifecycle.rules.World.Cluster;
 import io.stele.server.lifecycle.rules.World.Job;

@@ -5,7 +5,7 @@ import static io.stele.simulator.SimTime.SECOND_NS;
 
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MachineLimits;
-import io.stele.node.agent.CycleQuota;
+import io.stele.node.platform.CycleQuota;
 import io.stele.node.watch.WatchLimits;
 import io.stele.simulator.Decision;
 import io.stele.simulator.NodeSettings;

@@ -2,7 +2,7 @@ package io.stele.simulator.cluster;
 
 import static io.stele.simulator.SimTime.MS_NS;
 
-import io.stele.node.Joining;
+import io.stele.node.peer.Joining;
 import io.stele.node.sim.SimHost;
 import io.stele.node.sim.Testbed;
 import io.stele.settings.ClusterConfig;

@@ -4,9 +4,9 @@ import static io.stele.simulator.SimTime.MS_NS;
 
 import io.stele.backup.agent.Bookmark;
 import io.stele.node.Node;
-import io.stele.node.backup.BackupContext;
-import io.stele.node.backup.BackupStatus;
+import io.stele.node.diagnostics.BackupStatus;
 import io.stele.node.sim.SimThread;
+import io.stele.node.snapshot.BackupContext;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Violation;
 import io.stele.simulator.cluster.check.TrackedMember;

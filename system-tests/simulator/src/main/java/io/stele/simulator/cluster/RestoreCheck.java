@@ -13,7 +13,7 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.MemberRecord;
 import io.stele.node.Node;
 import io.stele.node.NodeContext;
-import io.stele.node.metadata.MemberMetadata;
+import io.stele.node.log.MemberMetadata;
 import io.stele.node.sim.SimHost;
 import io.stele.node.sim.Wiring;
 import io.stele.protocol.ApiError;

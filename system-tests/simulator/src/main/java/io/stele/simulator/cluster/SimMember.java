@@ -8,7 +8,7 @@ import io.stele.index.KeyIndex;
 import io.stele.index.sim.HeapKeyIndex;
 import io.stele.node.Node;
 import io.stele.node.NodeContext;
-import io.stele.node.lineage.KeptMember;
+import io.stele.node.recovery.rules.KeptMember;
 import io.stele.node.sim.SimHost;
 import io.stele.node.sim.SimThread;
 import io.stele.node.sim.Wiring;

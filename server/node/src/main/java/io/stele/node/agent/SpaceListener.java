@@ -1,8 +1,0 @@
-package io.stele.node.agent;
-
-/** Notified when the disk becomes so full that writes are refused, and when it has space again. */
-@FunctionalInterface
-public interface SpaceListener {
-    /** Called on the space agent's thread. */
-    void onChange(boolean outOfSpace, long freeBytes);
-}

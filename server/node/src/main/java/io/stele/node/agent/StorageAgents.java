@@ -1,4 +1,0 @@
-package io.stele.node.agent;
-
-/** The agents that do the state's disk work, each on its own thread. */
-public record StorageAgents(CheckpointAgent checkpoint, SpaceAgent space, WriterAgent writer, FileGuard files) {}

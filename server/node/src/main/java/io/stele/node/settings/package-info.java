@@ -1,2 +1,0 @@
-/** The settings of a running node. */
-package io.stele.node.settings;
