@@ -9,20 +9,20 @@ import io.stele.machine.cluster.AlarmRules;
 import io.stele.machine.cluster.AlarmTable;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.follow.FollowOperations;
+import io.stele.machine.history.Compactor;
 import io.stele.machine.index.Indexes;
-import io.stele.machine.kv.Compactor;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.LeaseTable;
 import io.stele.machine.kv.OperationCounts;
 import io.stele.machine.kv.Operations;
-import io.stele.machine.kv.RangeScan;
-import io.stele.machine.kv.SortBudget;
-import io.stele.machine.kv.Txn;
 import io.stele.machine.lease.LeaseOperations;
 import io.stele.machine.legacy.DowngradeTarget;
+import io.stele.machine.range.RangeScan;
+import io.stele.machine.range.SortBudget;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.StateDigest;
+import io.stele.machine.txn.Txn;
 import io.stele.storage.page.PageStore;
 
 /** The tables and operations of one state, loaded from its store and wired together. */

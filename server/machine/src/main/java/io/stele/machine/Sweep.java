@@ -1,7 +1,7 @@
 package io.stele.machine;
 
-import io.stele.machine.kv.Compactor;
-import io.stele.machine.kv.Compactor.Urgency;
+import io.stele.machine.history.Compactor;
+import io.stele.machine.history.Compactor.Urgency;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.storage.page.io.Fetch;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.machine.history.Compactor.Urgency;
 import io.stele.machine.index.IndexRequests;
-import io.stele.machine.kv.Compactor.Urgency;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;

@@ -3,10 +3,10 @@ package io.stele.machine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.machine.kv.MeasuredRead;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
+import io.stele.machine.range.MeasuredRead;
 import io.stele.storage.page.ExtentLoan;
 import java.util.ArrayList;
 import java.util.List;

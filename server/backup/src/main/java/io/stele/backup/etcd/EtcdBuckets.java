@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import io.stele.machine.kv.RetainedVersions;
+import io.stele.machine.history.RetainedVersions;
 import io.stele.machine.record.AuthDescriptor;
 import io.stele.machine.record.AuthRecord;
 import io.stele.machine.record.LeaseDescriptor;

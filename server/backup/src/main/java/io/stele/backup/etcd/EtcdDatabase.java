@@ -1,6 +1,6 @@
 package io.stele.backup.etcd;
 
-import io.stele.machine.kv.HistoryImport.Version;
+import io.stele.machine.history.HistoryImport.Version;
 import io.stele.machine.record.AuthRecord;
 import io.stele.machine.record.LeaseRecord;
 import io.stele.machine.record.MachineLimits;

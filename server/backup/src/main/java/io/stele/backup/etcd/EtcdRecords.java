@@ -2,7 +2,7 @@ package io.stele.backup.etcd;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
-import io.stele.machine.kv.RetainedVersions;
+import io.stele.machine.history.RetainedVersions;
 import io.stele.machine.record.AuthRecord;
 import io.stele.machine.record.LeaseRecord;
 import io.stele.machine.record.RevisionView;

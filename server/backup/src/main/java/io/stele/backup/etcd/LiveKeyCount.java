@@ -1,6 +1,6 @@
 package io.stele.backup.etcd;
 
-import io.stele.machine.kv.HistoryImport.Version;
+import io.stele.machine.history.HistoryImport.Version;
 import io.stele.machine.record.StateDigest;
 import org.agrona.collections.LongHashSet;
 

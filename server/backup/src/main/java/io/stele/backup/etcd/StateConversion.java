@@ -8,7 +8,7 @@ import io.stele.machine.StateBootstrap;
 import io.stele.machine.StateCheck;
 import io.stele.machine.StateMachine;
 import io.stele.machine.auth.AuthImport;
-import io.stele.machine.kv.HistoryImport;
+import io.stele.machine.history.HistoryImport;
 import io.stele.machine.kv.LeaseTable;
 import io.stele.machine.record.KeyDescriptor;
 import io.stele.machine.record.LeaseRecord;

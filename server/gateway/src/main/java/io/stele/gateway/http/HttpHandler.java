@@ -21,6 +21,8 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.call.Requests;
+import io.stele.gateway.json.Json;
+import io.stele.gateway.json.JsonRoutes;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.protocol.Limit;

@@ -6,6 +6,7 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.stele.gateway.call.MethodTable;
+import io.stele.gateway.json.JsonRoutes;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.PartialRequests;

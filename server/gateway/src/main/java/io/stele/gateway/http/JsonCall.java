@@ -8,6 +8,7 @@ import io.stele.gateway.call.CallCounts;
 import io.stele.gateway.call.Callers;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.MethodTable;
+import io.stele.gateway.json.Json;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.ErrorTexts;
 import io.stele.protocol.TraceParent;

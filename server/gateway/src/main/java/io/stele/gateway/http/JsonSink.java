@@ -18,6 +18,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.ResponseSink;
+import io.stele.gateway.json.Json;
+import io.stele.gateway.json.PacedOutput;
 import io.stele.gateway.node.Statuses;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.JsonPrinter;

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
+import io.stele.gateway.json.Json;
 import io.stele.protocol.Limit;
 import io.stele.protocol.LimitLog;
 

@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.stele.gateway.call.Callers;
+import io.stele.gateway.json.Json;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.Statuses;
 import io.stele.transport.frontend.FrontEndContext;

@@ -16,6 +16,8 @@ import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.Requests;
 import io.stele.gateway.call.ResponseSink;
+import io.stele.gateway.json.Json;
+import io.stele.gateway.json.PacedOutput;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.JsonPrinter;

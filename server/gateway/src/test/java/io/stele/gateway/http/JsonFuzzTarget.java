@@ -11,6 +11,7 @@ import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.fuzz.FuzzTarget;
+import io.stele.gateway.json.Json;
 import java.util.List;
 import java.util.stream.Stream;
 

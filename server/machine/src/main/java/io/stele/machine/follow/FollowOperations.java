@@ -2,7 +2,7 @@ package io.stele.machine.follow;
 
 import io.stele.machine.auth.AuthOperations;
 import io.stele.machine.auth.AuthTable;
-import io.stele.machine.kv.Compactor;
+import io.stele.machine.history.Compactor;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.Operations;
 import io.stele.machine.kv.ReplyEncoder;

@@ -18,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Compacted versions that are still in the tree of revisions. Removing one would copy its whole leaf, so
- * {@link VersionRemoval} only lists it here until the compacted versions of that leaf are worth the copy.
+ * {@code VersionRemoval} only lists it here until the compacted versions of that leaf are worth the copy.
  *
  * <p>A listed version counts as removed. An entry has the version's key, and as its value the bytes that the version
  * takes, in 4 bytes, little endian. Every entry is counted.

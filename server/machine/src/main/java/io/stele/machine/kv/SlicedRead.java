@@ -18,7 +18,7 @@ public interface SlicedRead extends AutoCloseable {
 
     /**
      * Goes back to the first item, of a read that has written at least one. {@code isMeasuring}: the items will only be
-     * measured, so their values are not needed. Only {@link MeasuredRead} calls it.
+     * measured, so their values are not needed. Only {@code MeasuredRead} calls it.
      */
     default void rewind(boolean isMeasuring) {
         throw new UnsupportedOperationException("this read is not measured from outside");
@@ -26,7 +26,7 @@ public interface SlicedRead extends AutoCloseable {
 
     /**
      * Prepares to measure the items. {@code slice} has all that were written so far. A read that can keep them adds
-     * them to {@code lengths} and goes on; any other starts again. Only {@link MeasuredRead} calls it.
+     * them to {@code lengths} and goes on; any other starts again. Only {@code MeasuredRead} calls it.
      */
     default void beginMeasuring(ReplyEncoder slice, ReplyLengths lengths) {
         rewind(true);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.MachineFixture;
+import io.stele.machine.history.Compactor;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.file.DiskWrites;

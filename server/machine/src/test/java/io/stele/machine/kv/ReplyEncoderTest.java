@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.machine.range.RangeScan;
 import io.stele.protocol.codec.ErrorCode;
 import io.stele.protocol.codec.ErrorReplyDecoder;
 import io.stele.protocol.codec.MessageHeaderDecoder;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.harness.Tier;
 import io.stele.machine.MachineFixture;
 import io.stele.machine.Sweep;
-import io.stele.machine.kv.Compactor.Urgency;
+import io.stele.machine.history.Compactor.Urgency;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.file.DiskWrites;

@@ -2,7 +2,7 @@ package io.stele.node.maintenance;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.MachineView;
-import io.stele.machine.kv.HistoryScan;
+import io.stele.machine.history.HistoryScan;
 import io.stele.node.queue.InternalRequests;
 import io.stele.node.state.HistoryBudget;
 import io.stele.node.state.StateView;

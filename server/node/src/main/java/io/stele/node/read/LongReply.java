@@ -1,9 +1,9 @@
 package io.stele.node.read;
 
 import io.stele.machine.kv.CutValues;
-import io.stele.machine.kv.MeasuredRead;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
+import io.stele.machine.range.MeasuredRead;
 import io.stele.node.queue.Account;
 import io.stele.node.queue.Envelope;
 import io.stele.storage.page.io.Fetch;

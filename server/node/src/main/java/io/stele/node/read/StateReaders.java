@@ -1,6 +1,6 @@
 package io.stele.node.read;
 
-import io.stele.machine.kv.IndexedReads;
+import io.stele.machine.range.IndexedReads;
 import io.stele.transport.server.IoReader;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,6 +1,6 @@
 package io.stele.node.state;
 
-import io.stele.machine.kv.Compactor.Urgency;
+import io.stele.machine.history.Compactor.Urgency;
 import java.util.concurrent.TimeUnit;
 
 /**

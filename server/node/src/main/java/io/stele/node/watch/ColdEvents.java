@@ -1,7 +1,7 @@
 package io.stele.node.watch;
 
 import io.stele.machine.MachineView;
-import io.stele.machine.kv.HistoryReader;
+import io.stele.machine.history.HistoryReader;
 
 /** While the store is cold, holds back a group's step until the versions that it reads are in the page cache. */
 final class ColdEvents implements MatchHandler {

@@ -1,7 +1,7 @@
 package io.stele.node.watch;
 
 import io.stele.machine.MachineView;
-import io.stele.machine.kv.HistoryReader;
+import io.stele.machine.history.HistoryReader;
 import io.stele.transport.server.SharedPool;
 import java.util.ArrayList;
 import java.util.function.IntSupplier;

@@ -1,7 +1,7 @@
 package io.stele.node.watch;
 
 import io.stele.machine.MachineView;
-import io.stele.machine.kv.HistoryReader;
+import io.stele.machine.history.HistoryReader;
 import io.stele.machine.record.RevisionView;
 import io.stele.protocol.LongBuffer;
 import io.stele.protocol.codec.KeyValueEncoder;

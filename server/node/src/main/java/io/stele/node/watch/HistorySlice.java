@@ -1,7 +1,7 @@
 package io.stele.node.watch;
 
+import io.stele.machine.history.HistoryReader;
 import io.stele.machine.kv.ChangeListener;
-import io.stele.machine.kv.HistoryReader;
 import io.stele.machine.record.RevisionView;
 import io.stele.protocol.LongBuffer;
 import org.agrona.ExpandableDirectByteBuffer;

@@ -1,6 +1,6 @@
 package io.stele.node.watch;
 
-import io.stele.machine.kv.HistoryReader;
+import io.stele.machine.history.HistoryReader;
 
 /** A cache of recently read history slices, so that watchers at nearby positions share the reading and encoding. */
 final class HistorySlices {

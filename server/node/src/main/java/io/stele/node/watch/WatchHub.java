@@ -1,10 +1,10 @@
 package io.stele.node.watch;
 
 import io.stele.machine.MachineView;
+import io.stele.machine.history.HistoryReader;
 import io.stele.machine.index.Index;
 import io.stele.machine.index.IndexCatalog;
 import io.stele.machine.index.Selection;
-import io.stele.machine.kv.HistoryReader;
 import io.stele.protocol.ApiError;
 import io.stele.protocol.Limit;
 import io.stele.protocol.codec.ErrorCode;
