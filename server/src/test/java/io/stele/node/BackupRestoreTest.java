@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.admin.cli.Main;
 import io.stele.backup.BackupException;
 import io.stele.backup.restore.BackupTimeline;
 import io.stele.backup.restore.Deletions;
@@ -18,7 +19,6 @@ import io.stele.machine.model.Request;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.node.SimCluster.Member;
 import io.stele.node.recovery.rules.RevisionJump;
-import io.stele.server.cli.Main;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.storage.page.PageStore;

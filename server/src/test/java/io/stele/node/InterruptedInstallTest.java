@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.admin.check.DirectoryCheck;
 import io.stele.node.SimCluster.Member;
-import io.stele.server.check.DirectoryCheck;
 import io.stele.storage.file.FileStore;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.ArrayList;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.admin.check.DirectoryCheck;
 import io.stele.machine.FeatureLevel;
 import io.stele.node.SimCluster.Member;
-import io.stele.server.check.DirectoryCheck;
 import io.stele.storage.file.Checksum;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.UnsupportedVersionException;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.admin.backup.SnapshotSalvage;
 import io.stele.backup.snapshot.SteleSnapshotSource;
 import io.stele.node.SimCluster.Member;
 import io.stele.node.snapshot.SnapshotRestore;
 import io.stele.node.state.SetAsideStates;
 import io.stele.protocol.snapshot.SnapshotReader;
-import io.stele.server.directory.SnapshotSalvage;
 import io.stele.settings.ClusterConfig;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.TimelineId;

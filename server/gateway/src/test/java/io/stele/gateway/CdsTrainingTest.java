@@ -3,8 +3,8 @@ package io.stele.gateway;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.admin.cli.Main;
 import io.stele.harness.Program;
-import io.stele.server.cli.Main;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.stele.admin.cli.Main;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.LeaseLeasesRequest;
 import io.stele.gateway.etcdserverpb.LeaseTimeToLiveRequest;
@@ -21,7 +22,6 @@ import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.source.EtcdSourceProvider;
 import io.stele.harness.Program;
-import io.stele.server.cli.Main;
 import io.stele.transport.source.KeySource;
 import io.stele.transport.source.KeySourceException;
 import io.stele.transport.tls.TlsSettings;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.stele.admin.check.DirectoryCheck;
 import io.stele.backup.snapshot.SteleSnapshotSource;
 import io.stele.gateway.etcdserverpb.CompactionRequest;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
@@ -26,7 +27,6 @@ import io.stele.node.snapshot.SnapshotRestore;
 import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.protocol.snapshot.SnapshotReader;
 import io.stele.protocol.snapshot.SnapshotSummary;
-import io.stele.server.check.DirectoryCheck;
 import io.stele.settings.ClusterConfig;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.page.BTree;

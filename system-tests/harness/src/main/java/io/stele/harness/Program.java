@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param directory its working directory, or null for this process's
  */
 public record Program(List<String> command, Map<String, String> environment, Path directory) {
-    public static final String SERVER_MAIN = "io.stele.server.cli.Main";
+    public static final String SERVER_MAIN = "io.stele.admin.cli.Main";
     public static final String CTL_MAIN = "io.stele.ctl.Cli";
 
     private static final long RUN_SECONDS_MAX = 300;

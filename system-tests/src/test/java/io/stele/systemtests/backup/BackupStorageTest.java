@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.admin.cli.Main;
 import io.stele.backup.s3.FakeS3;
 import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.harness.Program;
 import io.stele.perf.process.ProcessCluster;
-import io.stele.server.cli.Main;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
 import java.io.ByteArrayOutputStream;

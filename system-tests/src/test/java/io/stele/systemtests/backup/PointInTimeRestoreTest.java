@@ -3,6 +3,7 @@ package io.stele.systemtests.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.admin.cli.Main;
 import io.stele.client.Bytes;
 import io.stele.client.KeyValue;
 import io.stele.client.SteleClient;
@@ -10,7 +11,6 @@ import io.stele.harness.Program;
 import io.stele.machine.StateBootstrap;
 import io.stele.perf.process.ClusterClients;
 import io.stele.perf.process.ProcessCluster;
-import io.stele.server.cli.Main;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;

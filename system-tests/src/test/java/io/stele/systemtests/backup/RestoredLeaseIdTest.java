@@ -3,8 +3,8 @@ package io.stele.systemtests.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.admin.cli.Main;
 import io.stele.client.SteleClient;
-import io.stele.server.cli.Main;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
 import java.io.ByteArrayOutputStream;

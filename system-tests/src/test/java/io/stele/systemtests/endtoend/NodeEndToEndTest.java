@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.admin.check.DirectoryCheck;
 import io.stele.client.Bytes;
 import io.stele.client.Compare;
 import io.stele.client.DeleteOptions;
@@ -17,7 +18,6 @@ import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
 import io.stele.client.Timings;
 import io.stele.protocol.codec.CompareResult;
-import io.stele.server.check.DirectoryCheck;
 import io.stele.settings.ServerConfig;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.systemtests.SmallNode;

@@ -3,11 +3,11 @@ package io.stele.systemtests.manual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.admin.cli.Main;
 import io.stele.ctl.command.Command;
 import io.stele.ctl.text.CliException;
 import io.stele.perf.cli.BenchCommand;
 import io.stele.perf.cli.Console;
-import io.stele.server.cli.Main;
 import io.stele.simulator.cli.SimCommand;
 import io.stele.systemtests.manual.ManualPage.Block;
 import java.io.PrintWriter;

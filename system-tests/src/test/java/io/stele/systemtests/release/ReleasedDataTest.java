@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.admin.cli.Main;
 import io.stele.backup.etcd.EtcdSnapshot;
 import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
@@ -26,7 +27,6 @@ import io.stele.protocol.codec.ErrorCode;
 import io.stele.protocol.snapshot.SnapshotDescriptor;
 import io.stele.protocol.snapshot.SnapshotException;
 import io.stele.protocol.snapshot.SnapshotSummary;
-import io.stele.server.cli.Main;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStore;

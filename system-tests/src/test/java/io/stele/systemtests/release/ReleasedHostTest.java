@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.stele.admin.cli.Main;
+import io.stele.admin.host.JoinToken;
 import io.stele.ctl.Cli;
 import io.stele.harness.Program;
-import io.stele.server.cli.Main;
-import io.stele.server.host.JoinToken;
 import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;

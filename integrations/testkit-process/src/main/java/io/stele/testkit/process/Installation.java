@@ -48,7 +48,7 @@ final class Installation {
         Path arguments = lib.resolve("classpath.args"); // too long for a command line on some systems
         Files.writeString(
                 arguments, "-cp \"" + String.join(File.pathSeparator, classPath).replace("\\", "\\\\") + "\"");
-        serverCommand.addAll(List.of("@" + arguments, "io.stele.server.cli.Main"));
+        serverCommand.addAll(List.of("@" + arguments, "io.stele.admin.cli.Main"));
     }
 
     Path directory() {

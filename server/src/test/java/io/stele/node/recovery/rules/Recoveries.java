@@ -1,9 +1,9 @@
 package io.stele.node.recovery.rules;
 
+import io.stele.admin.lifecycle.rules.RecoveryPlan;
+import io.stele.admin.lifecycle.rules.Survey;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MemberRecord;
-import io.stele.server.lifecycle.rules.RecoveryPlan;
-import io.stele.server.lifecycle.rules.Survey;
 import io.stele.storage.wal.TimelineId.Status;
 import java.util.Arrays;
 import java.util.List;

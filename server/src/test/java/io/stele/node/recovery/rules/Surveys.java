@@ -1,9 +1,9 @@
 package io.stele.node.recovery.rules;
 
-import io.stele.server.lifecycle.rules.ListedMember;
-import io.stele.server.lifecycle.rules.LostWrites;
-import io.stele.server.lifecycle.rules.PodStatus;
-import io.stele.server.lifecycle.rules.Survey;
+import io.stele.admin.lifecycle.rules.ListedMember;
+import io.stele.admin.lifecycle.rules.LostWrites;
+import io.stele.admin.lifecycle.rules.PodStatus;
+import io.stele.admin.lifecycle.rules.Survey;
 import java.util.Arrays;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.stele.node.recovery.rules;
 
-import io.stele.server.lifecycle.rules.RecoveryAdvice;
-import io.stele.server.lifecycle.rules.RecoveryRequest;
-import io.stele.server.lifecycle.rules.RecoveryRule;
-import io.stele.server.lifecycle.rules.Survey;
+import io.stele.admin.lifecycle.rules.RecoveryAdvice;
+import io.stele.admin.lifecycle.rules.RecoveryRequest;
+import io.stele.admin.lifecycle.rules.RecoveryRule;
+import io.stele.admin.lifecycle.rules.Survey;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;

@@ -1,0 +1,2 @@
+/** The offline check of a data directory. */
+package io.stele.admin.check;

@@ -1,2 +1,0 @@
-/** The offline check of a data directory. */
-package io.stele.server.check;

@@ -1,2 +1,0 @@
-/** The {@code stele} command, its subcommands and its logging. */
-package io.stele.server.cli;
