@@ -28,7 +28,8 @@
     <module>server/backup</module>
     <module>server/settings</module>
     <module>server/node</module>
-    <module>server</module>
+    <module>server/process</module>
+    <module>server/admin</module>
     <module>client</module>
     <module>integrations/client-etcd</module>
     <module>client/ctl</module>
@@ -277,6 +278,11 @@
       <dependency>
         <groupId>io.stele</groupId>
         <artifactId>stele-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stele</groupId>
+        <artifactId>stele-admin</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -9,8 +9,9 @@
 # The modules that the commands run, as NAME=DIRECTORY. A module's jar is stele-NAME.
 stele_modules=(harness=system-tests/harness membership=consensus/membership consensus=consensus storage=storage
     index=index protocol=transport/protocol transport=transport machine=server/machine backup=server/backup
-    settings=server/settings node=server/node server=server gateway=server/gateway client=client
-    client-etcd=integrations/client-etcd ctl=client/ctl simulator=system-tests/simulator perf=perf)
+    settings=server/settings node=server/node server=server/process admin=server/admin gateway=server/gateway
+    client=client client-etcd=integrations/client-etcd ctl=client/ctl simulator=system-tests/simulator
+    perf=perf)
 
 # Prints why the module must be built, or nothing if it is up to date.
 stele_stale() {

@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.stele</groupId>
-      <artifactId>stele-server</artifactId>
+      <artifactId>stele-admin</artifactId>
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>

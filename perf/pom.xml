@@ -20,6 +20,12 @@
       <groupId>io.stele</groupId>
       <artifactId>stele-server</artifactId>
     </dependency>
+    <!-- For the members that it starts as processes. -->
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-admin</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>io.stele</groupId>
       <artifactId>stele-client</artifactId>

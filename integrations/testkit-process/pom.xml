@@ -28,6 +28,12 @@
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>
+      <artifactId>stele-admin</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
       <artifactId>stele-client</artifactId>
     </dependency>
     <dependency>
@@ -103,6 +109,7 @@
                 <exclude>io.stele:stele-settings</exclude>
                 <exclude>io.stele:stele-node</exclude>
                 <exclude>io.stele:stele-server</exclude>
+                <exclude>io.stele:stele-admin</exclude>
                 <exclude>io.stele:stele-gateway</exclude>
               </classpathDependencyExcludes>
             </configuration>

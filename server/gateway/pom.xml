@@ -55,11 +55,18 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- bin/stele runs the server from this module's class path. No code here imports it. -->
+    <!-- The gateway is its plug-in. No code here imports it. -->
     <dependency>
       <groupId>io.stele</groupId>
       <artifactId>stele-server</artifactId>
       <scope>runtime</scope>
+    </dependency>
+    <!-- bin/stele runs from this module's class path. Optional, so that an application that embeds a member does not get it. -->
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-admin</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>

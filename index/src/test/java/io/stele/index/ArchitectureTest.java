@@ -24,6 +24,7 @@ class ArchitectureTest {
                         "io.stele.transport..",
                         "io.stele.protocol..",
                         "io.stele.server..",
+                        "io.stele.admin..",
                         "io.stele.node..",
                         "io.stele.settings..")
                 .check(CLASSES);

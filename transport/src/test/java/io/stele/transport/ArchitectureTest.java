@@ -56,6 +56,7 @@ class ArchitectureTest {
                         "io.stele.storage..",
                         "io.stele.index..",
                         "io.stele.server..",
+                        "io.stele.admin..",
                         "io.stele.node..",
                         "io.stele.settings..")
                 .check(CLASSES);

@@ -22,6 +22,7 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(
                         "io.stele.server..",
+                        "io.stele.admin..",
                         "io.stele.node..",
                         "io.stele.settings..",
                         "io.stele.consensus..",

@@ -317,7 +317,7 @@ final class LauncherFlagsTest {
 
     private void copy(String... files) throws IOException {
         for (String file : files) {
-            write(file, Files.readString(Path.of("..", file)));
+            write(file, Files.readString(Path.of("../..", file)));
         }
     }
 

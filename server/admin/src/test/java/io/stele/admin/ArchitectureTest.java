@@ -1,4 +1,4 @@
-package io.stele.server;
+package io.stele.admin;
 
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;

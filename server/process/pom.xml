@@ -6,11 +6,11 @@
     <groupId>io.stele</groupId>
     <artifactId>stele-parent</artifactId>
     <version>0.11.0</version>
-    <relativePath>../pom.xml</relativePath>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>stele-server</artifactId>
-  <description>The process around the node: the stele command, hosts, lifecycle and warm-up</description>
+  <description>A member's process: its flags, files, sockets, threads, log and warm-up</description>
 
   <properties>
     <test.forks>2</test.forks>
@@ -120,27 +120,6 @@
     <dependency>
       <groupId>io.stele</groupId>
       <artifactId>stele-transport</artifactId>
-      <classifier>sim</classifier>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.stele</groupId>
-      <artifactId>stele-backup</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.stele</groupId>
-      <artifactId>stele-node</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.stele</groupId>
-      <artifactId>stele-node</artifactId>
-      <version>${project.version}</version>
       <classifier>sim</classifier>
       <scope>test</scope>
     </dependency>

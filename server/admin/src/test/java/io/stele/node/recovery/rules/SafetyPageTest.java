@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** The numbered rules of the safety page are exactly those that {@link IdentityModelTest} removes. */
 final class SafetyPageTest {
-    private static final Path PAGE = Path.of("../docs/design/safety.md");
+    private static final Path PAGE = Path.of("../../docs/design/safety.md");
     private static final Pattern RULE = Pattern.compile("^\\*\\*Rule (\\d+): (.+?)\\.\\*\\*", Pattern.MULTILINE);
 
     @Test
