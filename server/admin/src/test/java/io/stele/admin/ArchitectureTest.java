@@ -35,7 +35,7 @@ import io.stele.transport.server.ClientLink;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Dependency rules within the module, which its POM cannot express. */
+/** Dependency rules within the server's modules, which their POMs cannot express. */
 class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -43,6 +43,7 @@ class ArchitectureTest {
             .withImportOption(location ->
                     !location.contains("-sim.jar") && !location.contains("/target/classes/io/stele/node/Sim"))
             .importPackages(
+                    "io.stele.admin",
                     "io.stele.server",
                     "io.stele.node",
                     "io.stele.settings",
@@ -115,12 +116,10 @@ class ArchitectureTest {
 
     @Test
     void shouldReachEachResourceOnlyThroughItsOwner() {
-        onlyUsedBy(Raft.class, "log\\..*");
-        onlyUsedBy(Wal.class, "(log|agent)\\..*|snapshot\\.MemberDirectory");
-        onlyUsedBy(
-                PageStore.class,
-                "(state|agent)\\..*|snapshot\\.Snapshot(Receiver|Entries)|snapshot\\..*(Restore|Source).*");
-        onlyUsedBy(PeerLink.class, "member\\.PeerRegistry");
+        onlyUsedBy(Raft.class, "log\\.(ReplicatedLog|RaftSetup|DurableCommit).*");
+        onlyUsedBy(Wal.class, "log\\..*|state\\.(Space|Checkpoint)Agent|snapshot\\.MemberDirectory");
+        onlyUsedBy(PageStore.class, "state\\..*|snapshot\\.Snapshot(Receiver|Entries)|snapshot\\..*(Restore|Source).*");
+        onlyUsedBy(PeerLink.class, "peer\\.PeerRegistry");
         onlyUsedBy(ClientLink.class, "queue\\.(PeerConnections|Replies|Responder).*|request\\.RequestPipeline.*");
     }
 
@@ -224,8 +223,8 @@ class ArchitectureTest {
 
     /** Start-up code opens the resources before their owners exist. */
     private static void onlyUsedBy(Class<?> resource, String owners) {
-        String startUp =
-                "Node|NodeContext|StorageRecovery.*|DirectoryVersions|ForceNewCluster|LogReplay|ClusterBootstrap";
+        String startUp = "Node|NodeContext|StorageRecovery.*|snapshot\\.ClusterBootstrap"
+                + "|recovery\\.(DirectoryVersions|ForceNewCluster|LogReplay)";
         noClasses()
                 .that()
                 .resideInAPackage("io.stele.node..")

@@ -1,2 +1,2 @@
-/** The offline check of a data directory. */
+/** {@code stele check}: the offline check of a data directory. */
 package io.stele.admin.check;

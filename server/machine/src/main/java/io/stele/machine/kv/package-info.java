@@ -1,12 +1,5 @@
 /**
- * The MVCC key space: puts, ranges, transactions, history and compaction.
- *
- * <h2>Ranges and counts</h2>
- *
- * <p>A long range reads one revision in slices. It pins no pages, because concurrent puts would have to copy them. Only
- * the compaction sweep waits for the oldest open range.
- *
- * <p>Branch pages hold key counts, so counting a range takes two descents. At an older revision, up to 8,192 later
- * changes are undone from the current count. Beyond that the keys are counted one by one.
+ * The MVCC key space and its leases: the trees, the chain of a key's versions, puts and deletions, and the encoding of
+ * replies. Start at {@code KeySpace}. The packages {@code range}, {@code txn} and {@code history} are built on it.
  */
 package io.stele.machine.kv;

@@ -1,5 +1,7 @@
 /**
- * Checkpoints, snapshot transfers to followers and clients, and restores.
+ * Copies of the whole state: transfers to followers and clients, restores, and the feed of the continuous backup. For
+ * the backup, the node thread only copies entries and pinned state into buffers ({@code BackupFeed}); all I/O on the
+ * destination belongs to the {@code BackupAgent}.
  *
  * <p>Three things limit the rate of a transfer:
  *

@@ -1,2 +1,2 @@
-/** Opens a member's client and peer ports, on which the node thread sleeps, and the ports of the commands. */
+/** Opens a member's client and peer ports, on which the node thread sleeps. */
 package io.stele.server.network;

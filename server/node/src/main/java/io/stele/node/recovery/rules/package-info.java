@@ -1,5 +1,6 @@
 /**
- * The pure rules that keep timelines apart and recognize a rolled-back disk. The package {@code member} carries out
- * their decisions, {@code IdentityModelTest} searches them, and {@code docs/design/safety.md} has their arguments.
+ * The records of timelines, incarnations and recoveries, their bytes, and the pure rules that decide from them. They
+ * depend on no other package of the node, so the log, the peers, the commands and {@code IdentityModelTest} can all use
+ * them.
  */
 package io.stele.node.recovery.rules;
