@@ -131,10 +131,9 @@ public final class MigrateCommand {
             name = "take-over",
             mixinStandardHelpOptions = true,
             sortOptions = false,
-            description =
-                    "Check and compare the clusters, make etcd read-only with an alarm, and serve once etcd has stopped."
-                            + " A failure or Ctrl-C disarms the alarm only until the stop command starts or etcd loses its"
-                            + " quorum.")
+            description = "Check and compare the clusters, make etcd read-only, and serve once etcd has stopped."
+                    + " A failure or Ctrl-C gives etcd its writes back only until the stop command starts or etcd loses"
+                    + " its quorum.")
     static final class Take implements Callable<Integer> {
         @Mixin
         private Both both;

@@ -36,8 +36,8 @@ public final class ForeignMembers {
     public void onOtherCluster(MemberTimeline own, MemberTimeline other, List<String> peerUrls, long nowNs) {
         if (note(other.memberId(), nowNs)) {
             LOG.error(
-                    "cluster origin mismatch: member {} of cluster {} (timeline {}) runs at the peer URL {} of cluster {}"
-                            + " (timeline {}). Both may serve clients; follow 'Members refuse each other' in"
+                    "cluster origin mismatch: member {} of cluster {} (timeline {}) runs at the peer URL {} of"
+                            + " cluster {} (timeline {}). Both may serve clients; follow 'Members refuse each other' in"
                             + " docs/recovery.md",
                     Long.toHexString(other.memberId()),
                     Long.toHexString(other.clusterId()),

@@ -203,9 +203,10 @@ public final class PeerTimelines {
                     raft.commitIndex());
         } else if (logs) {
             LOG.error(
-                    "cluster origin mismatch: refusing member {}, whose data has timeline {}; this member's has timeline"
-                            + " {}. One side was recovered, restored or bootstrapped anew, for example on empty disks."
-                            + " Both keep their data. Follow 'Members refuse each other' in docs/recovery.md",
+                    "cluster origin mismatch: refusing member {}, whose data has timeline {}; this member's has"
+                            + " timeline {}. One side was recovered, restored or bootstrapped anew, for example on"
+                            + " empty disks. Both keep their data. Follow 'Members refuse each other' in"
+                            + " docs/recovery.md",
                     peers.describe(memberId),
                     reports.get(memberId).timelineId(),
                     metadata.timelineId());
