@@ -58,6 +58,19 @@ final class StandbyTest {
     }
 
     @Test
+    void shouldKeepTheMarkOfAStandbyThatPublishesBeforeItHasAppliedItsDemotion() {
+        cluster = new SimCluster(3, network);
+        Member leader = cluster.leader();
+        Member lagging = cluster.others(leader).get(0);
+        network.apart.add(lagging.id());
+        cluster.rounds(10);
+        assertEquals("ok", leader.change(MemberOperation.DEMOTE, lagging.id(), ""));
+
+        assertEquals("ok", leader.change(MemberOperation.PUBLISH, lagging.id(), ""));
+        assertTrue(leader.machine().members().isStandby(lagging.id()));
+    }
+
+    @Test
     void shouldListTheReplicasOfAnOlderLevelAsStandbysOnceTheLevelHasRisen() {
         startBelowTheLevel();
         assertEquals("ok", cluster.leader().change(MemberOperation.ADD_REPLICA, 0, "http://r1:2380"));

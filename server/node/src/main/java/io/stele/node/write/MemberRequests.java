@@ -248,7 +248,6 @@ public final class MemberRequests {
         String name = request.name();
         List<String> peerUrls = split(request.peerUrls());
         List<String> clientUrls = split(request.clientUrls());
-        MemberTable members = state.machine().members();
         return switch (operation) {
             case ADD, ADD_LEARNER -> new MemberRecord(memberId, "", peerUrls, List.of());
             case ADD_AUTO_PROMOTED -> new MemberRecord(memberId, "", peerUrls, List.of(), Mark.AUTO_PROMOTED);
@@ -256,14 +255,21 @@ public final class MemberRequests {
             case REPLACE -> new MemberRecord(newMemberId(), "", peerUrls, clientUrls, markOfReplacement(memberId));
             case DEMOTE -> new MemberRecord(memberId, null, null, null, Mark.STANDBY);
             case UPDATE -> new MemberRecord(memberId, null, peerUrls, null);
-            case PUBLISH ->
-                new MemberRecord(
-                        memberId, name, null, clientUrls, members.isStandby(memberId) ? Mark.REPLICA : Mark.NONE);
-            case PUBLISH_STANDBY -> // it may have been promoted since it asked
-                new MemberRecord(
-                        memberId, name, null, clientUrls, members.isReplica(memberId) ? Mark.STANDBY : Mark.NONE);
+            case PUBLISH -> new MemberRecord(memberId, name, null, clientUrls);
+            case PUBLISH_STANDBY -> standbyRecord(memberId, name, clientUrls);
             default -> new MemberRecord(memberId, null, null, null);
         };
+    }
+
+    /**
+     * A request without a name withdraws the standby mark. A plain {@code PUBLISH} cannot do that, because a member
+     * that has yet to apply its demotion also sends one.
+     */
+    private MemberRecord standbyRecord(long memberId, String name, List<String> clientUrls) {
+        boolean isReplica = state.machine().members().isReplica(memberId); // it may have been promoted since it asked
+        return name.isEmpty()
+                ? new MemberRecord(memberId, null, null, null, isReplica ? Mark.REPLICA : Mark.NONE)
+                : new MemberRecord(memberId, name, null, clientUrls, isReplica ? Mark.STANDBY : Mark.NONE);
     }
 
     /** The replacement of a standby says itself whether it has the keys. */
@@ -467,15 +473,14 @@ public final class MemberRequests {
         if (config.isListedIn(state.machine())) {
             return 0;
         }
+        boolean isStandby = config.isStandbyIn(state.machine());
+        boolean withdraws = !isStandby && state.machine().members().isStandby(raft.memberId());
         MemberChangeRequestEncoder request = new MemberChangeRequestEncoder();
         request.wrapAndApplyHeader(buffer, 0, headerEncoder)
                 .correlationId(0)
                 .memberId(raft.memberId())
-                .operation(
-                        config.isStandbyIn(state.machine())
-                                ? MemberOperation.PUBLISH_STANDBY
-                                : MemberOperation.PUBLISH);
-        request.name(config.name()).peerUrls("").clientUrls(String.join(",", config.clientUrls()));
+                .operation(isStandby || withdraws ? MemberOperation.PUBLISH_STANDBY : MemberOperation.PUBLISH);
+        request.name(withdraws ? "" : config.name()).peerUrls("").clientUrls(String.join(",", config.clientUrls()));
         requests.submit(buffer, request.limit());
         return 1;
     }
