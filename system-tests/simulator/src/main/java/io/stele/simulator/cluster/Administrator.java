@@ -221,6 +221,7 @@ final class Administrator {
             }
             case 4 -> {
                 if (voters.length > world.options.votersMin && variants.nextInt(3) == 0) {
+                    promotions.onReplacementRequested(voter);
                     add(MemberOperation.REPLACE, voter, Sometimes.MEMBER_REPLACED);
                 } else if (voters.length > world.options.votersMin) {
                     change(MemberOperation.REMOVE, voter, "", Sometimes.MEMBER_REMOVED);

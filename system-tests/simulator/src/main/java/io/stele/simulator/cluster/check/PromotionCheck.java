@@ -21,6 +21,7 @@ public final class PromotionCheck {
     private final LongHashSet learners = new LongHashSet();
     private final LongHashSet requested = new LongHashSet();
     private final LongHashSet demotable = new LongHashSet();
+    private final LongHashSet replaceable = new LongHashSet();
 
     public PromotionCheck(Coverage coverage) {
         this.coverage = coverage;
@@ -32,6 +33,10 @@ public final class PromotionCheck {
 
     public void onDemotionRequested(long memberId) {
         demotable.add(memberId);
+    }
+
+    public void onReplacementRequested(long memberId) {
+        replaceable.add(memberId);
     }
 
     public static boolean isKeyless(MemberRecord member) {
@@ -51,9 +56,12 @@ public final class PromotionCheck {
             if (isKeyless(member) && member.mark() != MemberRecord.Mark.REPLICA) {
                 throw new Violation("promotion", member + " has no keys, and is no plain replica");
             }
-            boolean isAutoPromoted = member.peerUrls().get(0).endsWith(":" + AUTO_PROMOTED_PORT);
+            boolean hasAutoPromotedPort = member.peerUrls().get(0).endsWith(":" + AUTO_PROMOTED_PORT);
+            boolean replacesStandby = hasAutoPromotedPort && member.isReplica() && mayHaveReplacedStandby();
+            boolean isAutoPromoted = hasAutoPromotedPort && !replacesStandby;
             boolean isLearner = table.membership().isLearner(memberId);
-            boolean isReplica = member.peerUrls().get(0).endsWith(":" + REPLICA_PORT) || isKeyless(member);
+            boolean isReplica =
+                    member.peerUrls().get(0).endsWith(":" + REPLICA_PORT) || isKeyless(member) || replacesStandby;
             if (member.autoPromotes() != (isLearner && isAutoPromoted)
                     || member.isReplica() != (isLearner && isReplica)) {
                 throw new Violation("promotion", member + " has the wrong mark in " + table.membership());
@@ -69,5 +77,10 @@ public final class PromotionCheck {
             }
         }
         return isDone;
+    }
+
+    /** A demotion can take effect after the administrator has chosen that voter for a replacement. */
+    private boolean mayHaveReplacedStandby() {
+        return replaceable.stream().anyMatch(demotable::contains);
     }
 }
