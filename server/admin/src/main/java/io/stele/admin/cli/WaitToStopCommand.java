@@ -25,6 +25,9 @@ import picocli.CommandLine.Option;
         description = "Wait until the quorum can spare this host's member, as the packaged service does before it"
                 + " stops. Exits with 1 if it cannot. Hosts that ask together take turns. Stop the member at once.")
 final class WaitToStopCommand implements Callable<Integer> {
+    /** After the upgrade of a package, this command stops a member that the previous release has started. */
+    private static final String MAIN_UNTIL_0_10 = "io.stele.server.cli.Main";
+
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
@@ -60,11 +63,16 @@ final class WaitToStopCommand implements Callable<Integer> {
     /** A drop-in may give the member other flags, another file or variables. A wrapper's process hides the flags. */
     private Host unitsMember() throws IOException {
         Path process = Path.of("/proc", System.getenv().getOrDefault("MAINPID", "0"), "cmdline");
-        List<String> words = Files.isReadable(process)
-                ? List.of(new String(Files.readAllBytes(process), UTF_8).split("\0", -1))
-                : List.of();
-        int main = words.indexOf(Main.class.getName());
+        List<String> flags =
+                Files.isReadable(process) ? memberFlags(new String(Files.readAllBytes(process), UTF_8)) : null;
+        return flags == null ? file.member() : HostFile.startedWith(flags);
+    }
+
+    /** The flags in a {@code /proc/PID/cmdline}, or null if the process is not a member. */
+    static List<String> memberFlags(String commandLine) {
+        List<String> words = List.of(commandLine.split("\0", -1));
+        int main = Math.max(words.indexOf(Main.class.getName()), words.indexOf(MAIN_UNTIL_0_10));
         List<String> flags = main < 0 ? null : words.subList(main + 1, words.size() - 1);
-        return flags == null || Subcommands.isFirst(flags) ? file.member() : HostFile.startedWith(flags);
+        return flags == null || Subcommands.isFirst(flags) ? null : flags;
     }
 }
