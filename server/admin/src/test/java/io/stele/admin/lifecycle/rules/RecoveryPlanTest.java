@@ -28,6 +28,9 @@ final class RecoveryPlanTest {
     private final List<PodStatus> pods = new ArrayList<>();
     private String roles;
 
+    /** The pod whose member the lists have at another peer URL, if any. */
+    private int moved = ListedMember.NO_POD;
+
     /** The expected members are numbers, each with a + if it becomes a voter in place of a lost one. */
     @ParameterizedTest
     @CsvSource({
@@ -53,6 +56,25 @@ final class RecoveryPlanTest {
                         .kept(this::isStandby).stream()
                                 .map(kept -> (kept.memberId() - 1) + (kept.replacesVoter() ? "+" : ""))
                                 .collect(Collectors.joining(" ")));
+    }
+
+    /** It may be a copy, and the others must not give up their data for it. */
+    @Test
+    void shouldKeepNoSurvivorIfTheHostIsNotAtItsListedPeerUrl() {
+        describe("vvVVVs");
+        List<String> lost = List.of("m2", "m3", "m4");
+        assertEquals(
+                2, new RecoveryPlan(survey(), 0, lost).kept(this::isStandby).size());
+
+        moved = 0;
+        List.of(0, 1, 5).forEach(pod -> set(pod, log(50), false));
+
+        assertEquals(List.of(), new RecoveryPlan(survey(), 0, lost).kept(this::isStandby));
+        assertEquals(
+                List.of(
+                        "Writes that m0 lacks are lost, such as those that only m2, m3, m4 may have.",
+                        "These members cannot follow it, keep their data, and must be added again: m1, m5."),
+                new RecoveryReport(survey(), 0, request("m2", "m3", "m4"), this::isStandby).consequences());
     }
 
     @Test
@@ -129,7 +151,12 @@ final class RecoveryPlanTest {
     private void set(int pod, Survivor survivor, boolean hasVoteFloor) {
         List<ListedMember> members = IntStream.range(0, roles.length())
                 .mapToObj(each -> new ListedMember(
-                        each + 1, each, role(each) == 'v', true, "m" + each, "sr".indexOf(role(each)) >= 0))
+                        each + 1,
+                        each == moved ? ListedMember.NO_POD : each,
+                        role(each) == 'v',
+                        true,
+                        "m" + each,
+                        "sr".indexOf(role(each)) >= 0))
                 .toList();
         LostWrites lost = new LostWrites(hasVoteFloor, List.of());
         pods.set(
