@@ -180,7 +180,8 @@ public final class Surveyor {
         AdminConnection.Status status = member.status();
         MemberList list = listOrNull(member, false);
         boolean isLeaderless = list != null && list.leaderId() == 0;
-        MemberFacts facts = member.timelineReport(NO_MEMBER).facts();
+        TimelineReport report = member.timelineReport(NO_MEMBER);
+        MemberFacts facts = report.facts();
         LostWrites lostWrites = new LostWrites(
                 status.awaitsLostWrites(), isLeaderless && facts != null ? facts.unlistedIds() : List.of());
         MemberList confirmed = list == null || isLeaderless ? null : listOrNull(member, true);
@@ -206,7 +207,7 @@ public final class Surveyor {
                 state,
                 member.clusterId(),
                 member.memberId(),
-                status.survivor().with(facts == null ? null : facts.space()),
+                status.survivor().with(facts == null ? null : facts.space()).after(report.timelines()),
                 listed,
                 "",
                 null,

@@ -65,6 +65,11 @@ public record PodStatus(
                 name, state, storedClusterId, storedId, stored, list, failure, volume, false, lost, List.of());
     }
 
+    /** Such a member reports its log, but no member list. */
+    boolean isDeclaredLost() {
+        return survivor != null && survivor.isDeclaredLost();
+    }
+
     public boolean hasMember() {
         return state == State.NO_QUORUM || state == State.QUORUM;
     }

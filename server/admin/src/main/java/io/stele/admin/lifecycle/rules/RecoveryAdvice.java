@@ -1,6 +1,7 @@
 package io.stele.admin.lifecycle.rules;
 
 import io.stele.node.recovery.rules.LogEnd;
+import io.stele.node.recovery.rules.Survivor;
 import io.stele.storage.wal.TimelineId;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -31,7 +32,8 @@ public record RecoveryAdvice(int pod, List<String> lost) {
         if (intact.isEmpty()) {
             return null;
         }
-        TimelineId timeline = survey.pod(intact.get(0)).survivor().timelineId();
+        TimelineId timeline = latestTimeline(
+                intact.stream().map(pod -> survey.pod(pod).survivor()).toList());
         int newest = LogEnd.newest(
                 intact.stream()
                         .filter(pod -> survey.pod(pod).survivor().timelineId().matches(timeline))
@@ -43,6 +45,15 @@ public record RecoveryAdvice(int pod, List<String> lost) {
                 .map(PodStatus::name)
                 .toList();
         return new RecoveryAdvice(newest, lost(survey, newest, named, obstacles));
+    }
+
+    /** That of the first member which no recovery has left behind, because a later timeline has later writes. */
+    private static TimelineId latestTimeline(List<Survivor> survivors) {
+        return survivors.stream()
+                .filter(each -> !each.isDeclaredLost() && survivors.stream().noneMatch(other -> other.supersedes(each)))
+                .findFirst()
+                .orElse(survivors.get(0))
+                .timelineId();
     }
 
     /** The log of a sole voter that was rolled back counts as empty, but it has data. */

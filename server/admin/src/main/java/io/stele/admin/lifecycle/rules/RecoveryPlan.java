@@ -37,15 +37,25 @@ public record RecoveryPlan(Survey survey, int self, List<String> lost) {
 
     /** A member that runs elsewhere than its list says may be a copy, whose recovery concerns no other member. */
     List<Integer> keptPods() {
-        if (survey.pod(self).listedAt(self) == null) {
+        if (survey.pod(self).listedAt(self) == null && !survey.pod(self).isDeclaredLost()) {
             return List.of();
         }
         return IntStream.range(0, survey.pods().size())
                 .filter(pod -> pod != self && !lost.contains(survey.pod(pod).name()))
-                .filter(pod -> survey.pods().stream().anyMatch(list -> survey.isRunning(list, pod)))
+                .filter(this::isRunningMember)
                 .filter(this::canFollow)
                 .boxed()
                 .toList();
+    }
+
+    /** Members that were declared lost give no list. The recovered member reads its own when it starts. */
+    private boolean isRunningMember(int pod) {
+        PodStatus own = survey.pod(self);
+        PodStatus other = survey.pod(pod);
+        return own.isDeclaredLost()
+                ? other.hasMember()
+                        && other.survivor().timelineId().matches(own.survivor().timelineId())
+                : survey.pods().stream().anyMatch(list -> survey.isRunning(list, pod));
     }
 
     /**

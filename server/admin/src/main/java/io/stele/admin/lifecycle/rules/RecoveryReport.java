@@ -27,7 +27,9 @@ public record RecoveryReport(Survey survey, int self, RecoveryRequest request, I
             lines.add("Nothing should be needed: a majority of the voters can elect " + electing.name()
                     + ". Start those that are stopped, and ask again in ten seconds.");
         } else if (advice == null) {
-            lines.add("No member that answers has intact data. Start the others, or run 'stele restore'.");
+            lines.add("No member that answers has intact data. Start the others, or run 'stele restore'. A member"
+                    + " that was following a recovery has its old data in 'set-aside.diverged'; see 'The recovered"
+                    + " member is lost too' in docs/recovery.md.");
         } else if (advice.pod() != self) {
             lines.add(survey.pod(advice.pod()).name() + " has the newest log. Run this on that " + request.noun()
                     + ", first with --dry-run:");
@@ -73,7 +75,14 @@ public record RecoveryReport(Survey survey, int self, RecoveryRequest request, I
         }
         String process = pod.state() == PodStatus.State.QUORUM ? "serves" : pod.hasMember() ? "no quorum" : "stopped";
         return process + "; " + pod.survivor().describe() + "; timeline "
-                + pod.survivor().timelineId() + (pod.lostWrites().areAwaited() ? "; writes may be missing" : "");
+                + pod.survivor().timelineId() + doubt(pod);
+    }
+
+    private static String doubt(PodStatus pod) {
+        if (pod.isDeclaredLost()) {
+            return "; declared lost";
+        }
+        return pod.lostWrites().areAwaited() ? "; writes may be missing" : "";
     }
 
     /** How many other members follow the recovery. */
@@ -90,6 +99,9 @@ public record RecoveryReport(Survey survey, int self, RecoveryRequest request, I
                 + (request.lostPods().isEmpty()
                         ? "; no member that answers has any."
                         : ", such as those that only " + String.join(", ", request.lostPods()) + " may have."));
+        if (survey.pod(self).isDeclaredLost()) {
+            lines.add("An earlier recovery or restore has declared this member lost, so it lacks all writes since.");
+        }
         add(lines, "These members follow it and get their roles back, and need no command: ", kept);
         add(lines, "These standbys become voters in place of the lost ones: ", plan.promotedPods(hasKeys));
         add(

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.admin.lifecycle.rules.PodStatus.State;
 import io.stele.node.recovery.rules.DiskSpace;
 import io.stele.node.recovery.rules.LogEnd;
+import io.stele.node.recovery.rules.MemberTimeline;
+import io.stele.node.recovery.rules.SupersededTimelines;
 import io.stele.node.recovery.rules.Survivor;
 import io.stele.storage.wal.TimelineId;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 final class RecoveryPlanTest {
     private static final TimelineId TIMELINE = new TimelineId(7, TimelineId.Status.SETTLED);
+    private static final MemberTimeline RECOVERY = MemberTimeline.of(9, TIMELINE, 3);
     private static final DiskSpace ROOMY = new DiskSpace(5_000_000, 9_000_000);
 
     private final List<PodStatus> pods = new ArrayList<>();
@@ -138,6 +141,41 @@ final class RecoveryPlanTest {
                 .contains("These members run an older release, and follow only once you have upgraded them: m1."));
     }
 
+    @Test
+    void shouldPreferTheTimelineOfAnEarlierRecoveryToALongerLogThatItHasLeftBehind() {
+        describe("vvV");
+        Survivor later = new Survivor(new TimelineId(8, TimelineId.Status.SETTLED), new LogEnd(3, 20), false, ROOMY);
+        List<String> expected = List.of(
+                "m1 has the newest log. Run this on that host, first with --dry-run:", "  stele recover --lost m2,m0");
+
+        set(1, later.after(new SupersededTimelines(List.of(RECOVERY), null, List.of())), true);
+        assertEquals(expected, dryRun(0).subList(3, 5));
+
+        set(1, later, true);
+        declareLost(0);
+        assertTrue(dryRun(0).get(0).endsWith("; declared lost"));
+        assertEquals(expected, dryRun(0).subList(3, 5));
+    }
+
+    @Test
+    void shouldTellThatLostMembersFollowWhenOneOfThemUndoesARecovery() {
+        describe("vvV");
+        declareLost(0);
+        declareLost(1);
+
+        assertEquals(
+                List.of(
+                        "An earlier recovery or restore has declared this member lost, so it lacks all writes since.",
+                        "These members follow it and get their roles back, and need no command: m1.",
+                        "To recover, run this here:",
+                        "  stele recover --lost m2"),
+                dryRun(0).subList(4, 8));
+    }
+
+    private void declareLost(int pod) {
+        set(pod, log(50).after(SupersededTimelines.NONE.withLostTo(RECOVERY)), true, List.of());
+    }
+
     private void describe(String cluster) {
         roles = cluster;
         for (int pod = 0; pod < cluster.length(); pod++) {
@@ -158,6 +196,10 @@ final class RecoveryPlanTest {
                         "m" + each,
                         "sr".indexOf(role(each)) >= 0))
                 .toList();
+        set(pod, survivor, hasVoteFloor, members);
+    }
+
+    private void set(int pod, Survivor survivor, boolean hasVoteFloor, List<ListedMember> members) {
         LostWrites lost = new LostWrites(hasVoteFloor, List.of());
         pods.set(
                 pod,
