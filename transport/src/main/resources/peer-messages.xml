@@ -236,24 +236,12 @@
         <field name="digestHigh" id="4" type="int64"/>
     </sbe:message>
 
-    <sbe:message name="LogQuery" id="40" sinceVersion="7" description="From a member without a leader, to peers that offer feature level 5; repeated until a LogReport arrives">
+    <sbe:message name="LogQuery" id="40" sinceVersion="7" description="From a member of 0.10.0 without a leader; the receiver ignores it">
         <field name="roundId" id="1" type="int64" description="Differs for each survey"/>
         <field name="claimedTerm" id="2" type="int64" description="0, or a term: the receiver answers only once it has durably entered that term for this round, and given up its vote in it"/>
     </sbe:message>
 
-    <sbe:message name="LogReport" id="41" sinceVersion="7" description="The answer to a LogQuery">
-        <field name="roundId" id="1" type="int64" description="The query's"/>
-        <field name="term" id="2" type="int64" description="The sender's"/>
-        <field name="logTerm" id="3" type="int64" description="Of its last durable entry"/>
-        <field name="logIndex" id="4" type="int64" description="Of that entry"/>
-        <field name="floorTerm" id="5" type="int64" description="Of its vote floor; 0: none"/>
-        <field name="floorIndex" id="6" type="int64" description="Of its vote floor; 0: none"/>
-        <field name="mayLead" id="7" type="int8" description="1: it is a voter with an intact state"/>
-        <field name="hasLeader" id="8" type="int8" description="1: it leads, or has recently heard a leader"/>
-        <field name="unlistedId" id="9" type="int64" description="A member of its timeline that it has heard of, but does not list; 0: none"/>
-        <field name="mayRecover" id="10" type="int8" sinceVersion="8" description="1: a recovery can begin from its data"/>
-        <field name="membersHash" id="11" type="int64" sinceVersion="8" description="Equal for equal memberships; 0: not known"/>
-    </sbe:message>
+    <!-- ID 41 is reserved: releases up to 0.10.0 answer a LogQuery with it. -->
 
     <sbe:message name="StateRequest" id="15" description="The sender needs a snapshot; its log is intact">
         <field name="logIndex" id="1" type="int64" description="The lowest acceptable log index"/>
