@@ -49,7 +49,8 @@ public final class TimelineQueryRule {
         return lostTo(own, queriedId, answer) != null
                 && answer.timelines().lostTo() == null
                 && other.clusterId() == own.clusterId()
-                && timelineIdsDiffer(own, other)
+                && !other.timelineId().isProvisional()
+                && !own.timelineId().matches(other.timelineId())
                 && answer.timelines().kept().stream().anyMatch(member -> member.is(own, log))
                 && other.listsAt(own.memberId(), own.peerUrls());
     }
