@@ -44,6 +44,8 @@ public final class HostLifecycle implements HostStop.Site {
             "this host does not have the CA's key, so the new cluster would have no root and"
                     + " admit no host; use a voter or a standby, or first run 'stele replace-ca --offline' here, with"
                     + " a voter's files in --ca-cert and --ca-key, or without them for a new CA";
+    private static final String LIST_UNKNOWN = "this member was declared lost, and gives no member list while it runs;"
+            + " stop it, and run 'stele recover --dry-run' again";
     private static final long POLL_MS = 2_000;
     private static final long REQUEST_AGE_MS_MAX = TimeUnit.MINUTES.toMillis(10);
 
@@ -155,6 +157,9 @@ public final class HostLifecycle implements HostStop.Site {
         }
         RecoveryReport report =
                 report(kind, lost, kind == RecoveryRequest.Kind.RECOVER ? surveyWithOwnLog() : survey());
+        if (kind == RecoveryRequest.Kind.RECOVER && lacksList(report.survey())) {
+            throw new IllegalStateException(LIST_UNKNOWN);
+        }
         String refusal = RecoveryRule.refusal(report.request(), SELF, host.hasData(), report.survey());
         if (refusal != null) {
             throw new IllegalStateException("refusing to begin a new cluster: " + refusal);
@@ -168,8 +173,16 @@ public final class HostLifecycle implements HostStop.Site {
         if (host.isKeyless()) {
             all.add("But " + KEYLESS + ".");
         }
-        return report(RecoveryRequest.Kind.RECOVER, lost, host.isRunning() ? survey() : surveyWithOwnLog())
-                .dryRun(host.hasData(), all);
+        Survey survey = host.isRunning() ? survey() : surveyWithOwnLog();
+        if (lacksList(survey)) {
+            all.add("But " + LIST_UNKNOWN + ".");
+        }
+        return report(RecoveryRequest.Kind.RECOVER, lost, survey).dryRun(host.hasData(), all);
+    }
+
+    /** A host that was set up by hand then has only --initial-cluster, which lacks the members that were added. */
+    private boolean lacksList(Survey survey) {
+        return !host.isSetUp() && survey.pod(SELF).isDeclaredLost();
     }
 
     /** Whether this host's running member is still in the timeline in which the survey has found it. */

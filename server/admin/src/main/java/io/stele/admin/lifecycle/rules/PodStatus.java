@@ -66,7 +66,7 @@ public record PodStatus(
     }
 
     /** Such a member reports its log, but no member list. */
-    boolean isDeclaredLost() {
+    public boolean isDeclaredLost() {
         return survivor != null && survivor.isDeclaredLost();
     }
 

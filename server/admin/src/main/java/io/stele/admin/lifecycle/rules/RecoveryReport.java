@@ -31,9 +31,10 @@ public record RecoveryReport(Survey survey, int self, RecoveryRequest request, I
                     + " that was following a recovery has its old data in 'set-aside.diverged'; see 'The recovered"
                     + " member is lost too' in docs/recovery.md.");
         } else if (advice.pod() != self) {
-            lines.add(survey.pod(advice.pod()).name() + " has the newest log. Run this on that " + request.noun()
-                    + ", first with --dry-run:");
-            lines.add("  " + advice.command());
+            lines.add(
+                    survey.pod(advice.pod()).name() + " has the newest log. Run this on that " + request.noun() + ":");
+            // Which members are lost depends on that member's list, which may differ from this one's.
+            lines.add("  " + new RecoveryAdvice(advice.pod(), request.lostPods()).command() + " --dry-run");
         } else {
             RecoveryRequest advised = new RecoveryRequest(request.kind(), advice.lost(), false, request.noun());
             String refusal = RecoveryRule.refusal(advised, self, hasData, survey);

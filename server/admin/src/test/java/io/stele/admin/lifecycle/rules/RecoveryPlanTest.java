@@ -95,8 +95,8 @@ final class RecoveryPlanTest {
                         "m1 (voter): no quorum; the log ends at term 3, index 45; timeline " + TIMELINE
                                 + "; writes may be missing",
                         "m2 (voter): no quorum; the log ends at term 3, index 50; timeline " + TIMELINE,
-                        "m2 has the newest log. Run this on that host, first with --dry-run:",
-                        "  stele recover"),
+                        "m2 has the newest log. Run this on that host:",
+                        "  stele recover --dry-run"),
                 dryRun(0));
         assertTrue(
                 dryRun(2).contains("These members follow it and get their roles back, and need no command: m0, m1."));
@@ -145,11 +145,13 @@ final class RecoveryPlanTest {
     void shouldPreferTheTimelineOfAnEarlierRecoveryToALongerLogThatItHasLeftBehind() {
         describe("vvV");
         Survivor later = new Survivor(new TimelineId(8, TimelineId.Status.SETTLED), new LogEnd(3, 20), false, ROOMY);
-        List<String> expected = List.of(
-                "m1 has the newest log. Run this on that host, first with --dry-run:", "  stele recover --lost m2,m0");
+        List<String> expected = List.of("m1 has the newest log. Run this on that host:", "  stele recover --dry-run");
 
         set(1, later.after(new SupersededTimelines(List.of(RECOVERY), null, List.of())), true);
         assertEquals(expected, dryRun(0).subList(3, 5));
+        assertEquals(
+                List.of("m2", "m0"),
+                RecoveryAdvice.of(survey(), 1, true, List.of()).lost());
 
         set(1, later, true);
         declareLost(0);
