@@ -323,7 +323,7 @@
             <validValue name="ADD_AUTO_PROMOTED" description="From feature level 3: adds a learner that the leader promotes once it has caught up">7</validValue>
             <validValue name="REPLACE" description="From feature level 3: replaces the member with a learner, whose ID the reply has">8</validValue>
             <validValue name="ADD_REPLICA" description="From feature level 6: adds a read replica, a learner that serves clients">9</validValue>
-            <validValue name="PUBLISH_STANDBY" description="From feature level 8: PUBLISH of a read replica that has the cluster's keys">10</validValue>
+            <validValue name="PUBLISH_STANDBY" description="From feature level 8: PUBLISH of a read replica that has the cluster's keys; without a name, it withdraws that mark">10</validValue>
             <validValue name="DEMOTE" description="From feature level 8: makes a voter a standby">11</validValue>
         </enum>
         <enum name="AlarmAction" encodingType="uint8" description="What an AlarmRequest does; etcd's numbers">
