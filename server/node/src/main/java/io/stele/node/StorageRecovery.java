@@ -204,7 +204,7 @@ final class StorageRecovery implements AutoCloseable {
         }
         metadata.fenceDiverged();
         setAside.keepDiverged();
-        files.list().stream().filter(Wal::isOwnFile).forEach(files::delete);
+        Wal.filesToDelete(files).forEach(files::delete);
     }
 
     /** Static, because the result must not keep the first state in memory after a snapshot has replaced it. */

@@ -5,6 +5,8 @@ import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StorageException.Kind;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
@@ -122,6 +124,19 @@ public final class Wal implements AutoCloseable {
         return WalDescriptor.generation(name) >= 0
                 || name.equals(HeaderRing.NAME)
                 || name.equals(WalDescriptor.SPARE_NAME);
+    }
+
+    /**
+     * The files of a log, in the order in which to delete them. A crash then leaves a shorter log, and not a damaged
+     * one: the headers that prove its length go first, and the segments follow from the newest on.
+     */
+    public static List<String> filesToDelete(FileStore store) {
+        return store.list().stream()
+                .filter(Wal::isOwnFile)
+                .sorted(Comparator.comparing((String name) -> !name.equals(HeaderRing.NAME))
+                        .thenComparing(Comparator.<String>comparingLong(WalDescriptor::generation)
+                                .reversed()))
+                .toList();
     }
 
     /** Creates an empty log, whose first segment starts with a BASE record. */

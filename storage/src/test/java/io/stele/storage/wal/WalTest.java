@@ -60,6 +60,23 @@ class WalTest {
         }
     }
 
+    @Test
+    void shouldStayIntactWhileItsFilesAreDeleted() {
+        appendMany(1, 300, 1);
+        wal.sync();
+        wal.close();
+        List<String> names = Wal.filesToDelete(store);
+        assertTrue(names.size() > 3, names.toString());
+
+        for (String name : names) {
+            store.delete(name);
+            assertEquals(List.of(), WalCheck.run(store).problems(), "after " + name);
+        }
+
+        wal = Wal.open(store, context);
+        assertEquals(0, wal.lastIndex());
+    }
+
     private static String text(long index, long term) {
         return ("entry " + index + " of term " + term + " ").repeat((int) (index % 7));
     }
