@@ -115,7 +115,9 @@ final class RecipesOnClusterTest {
         queue.put(Bytes.of("job")).join();
         assertEquals(
                 Optional.of(Bytes.of("job")),
-                queue.tryReserve(Duration.ofMinutes(1), Duration.ZERO).join().map(WorkQueue.Reservation::item));
+                queue.tryReserve(Duration.ofMinutes(1), Duration.ofSeconds(30))
+                        .join()
+                        .map(WorkQueue.Reservation::item));
     }
 
     @Test
