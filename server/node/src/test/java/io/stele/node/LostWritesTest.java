@@ -150,6 +150,24 @@ final class LostWritesTest {
     }
 
     @Test
+    void shouldWaitForAnElectionAfterARollbackIsDetectedLate() {
+        cluster = new SimCluster(3);
+        List<Runnable> images = takeImages();
+        cluster.members.forEach(Member::kill);
+        images.get(0).run();
+        member(0).start();
+        cluster.rounds(ADVICE_ROUNDS);
+
+        cluster.others(member(0)).forEach(Member::start);
+        cluster.until("the rollback is detected", () -> member(0).node.raft().hasVoteFloor());
+        while (member(0).node.raft().hasVoteFloor()) {
+            String errors = member(0).errors();
+            assertFalse(errors.contains("writes may be missing"), errors);
+            cluster.round();
+        }
+    }
+
+    @Test
     void shouldRecoverFromTheLongestOfCutWals() {
         cluster = new SimCluster(3);
         cluster.rounds(500);

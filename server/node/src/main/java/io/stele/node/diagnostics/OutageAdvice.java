@@ -23,7 +23,8 @@ final class OutageAdvice {
     private final StateView state;
     private final PeerRegistry peers;
     private final long patienceNs;
-    private long ledNs;
+    private long waitBeganNs;
+    private boolean hadFloor;
     private String text;
     private boolean awaitsLostWrites;
 
@@ -32,7 +33,7 @@ final class OutageAdvice {
         this.state = state;
         this.peers = peers;
         this.patienceNs = patienceNs;
-        ledNs = nowNs;
+        waitBeganNs = nowNs;
     }
 
     /** Null while this member needs no command. */
@@ -46,11 +47,15 @@ final class OutageAdvice {
     }
 
     void onTick(long nowNs) {
-        if (log.status().isLeader() || log.status().isLed() || state.lostReason() != null) {
-            ledNs = nowNs;
+        boolean hasFloor = !log.voteFloor().equals(LogEnd.EMPTY);
+        // Even a healthy cluster holds an election once it learns of a rollback, so the wait begins again.
+        boolean isNewFloor = hasFloor && !hadFloor;
+        hadFloor = hasFloor;
+        if (log.status().isLeader() || log.status().isLed() || state.lostReason() != null || isNewFloor) {
+            waitBeganNs = nowNs;
         }
-        boolean waits = nowNs - ledNs >= patienceNs;
-        awaitsLostWrites = waits && !log.voteFloor().equals(LogEnd.EMPTY);
+        boolean waits = nowNs - waitBeganNs >= patienceNs;
+        awaitsLostWrites = waits && hasFloor;
         String next = waits ? advice() : null;
         if (awaitsLostWrites && !Objects.equals(next, text)) {
             LOG.error("no leader, and {}", next);
