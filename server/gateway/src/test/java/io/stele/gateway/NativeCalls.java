@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.grpc.Status;
 import io.stele.protocol.RequestFrame;
+import io.stele.protocol.codec.BusyDecoder;
 import io.stele.protocol.codec.ClientHelloEncoder;
 import io.stele.protocol.codec.ErrorReplyDecoder;
 import io.stele.protocol.codec.GoodbyeDecoder;
@@ -63,7 +64,11 @@ final class NativeCalls implements AutoCloseable {
                         .put(frame)
                         .array());
         DataInputStream in = new DataInputStream(socket.getInputStream());
-        return new UnsafeBuffer(in.readNBytes(Integer.reverseBytes(in.readInt())));
+        UnsafeBuffer reply;
+        do { // a slow member says that it is busy, which is no reply
+            reply = new UnsafeBuffer(in.readNBytes(Integer.reverseBytes(in.readInt())));
+        } while (RequestFrame.templateId(reply, 0) == BusyDecoder.TEMPLATE_ID);
+        return reply;
     }
 
     private Status exchange(byte[] frame) throws IOException {
