@@ -142,7 +142,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         responder = new Responder(connections, raft, state, config.frameLengthMax(), time.source(), observer);
         var context = new PipelineContext(config, log, state, peers, time, connections, responder, this::submit);
 
-        // 2. Admission: whether this member serves the request, who has sent it, and who pays.
+        // 2. Admission: whether this member serves the request, its user, and the account that pays.
         ServedTimeline timeline = new ServedTimeline(clients::reportTimeline, log, state);
         replica = new ReplicaLag(config, raft, state, new ReadBarrier(responder, context.submit()), time.source());
         catchUp = new CatchUp(context, timeline::onCaughtUp);
