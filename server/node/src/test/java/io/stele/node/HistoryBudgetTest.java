@@ -153,6 +153,22 @@ final class HistoryBudgetTest {
         assertEquals((double) budget, (double) budget(), budget / 100.0);
     }
 
+    @Test
+    void shouldNotCountAnOutageTowardsTheMinutesOfAShrunkDisk() {
+        start(2, 0, member -> member.disk.quota(2 * DISK_BYTES));
+        long budget = budget();
+        Member survivor = cluster.leader();
+        Member other = cluster.follower();
+        other.kill();
+        passMinutes(6);
+        survivor.disk.quota(DISK_BYTES);
+        other.start();
+        passMinutes(1);
+        assertEquals(budget, budget());
+        passMinutes(5);
+        assertTrue(budget() <= DISK_BYTES / 5);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"0", "1h"})
     void shouldLetARetentionOverrideTheBudget(String retention) {

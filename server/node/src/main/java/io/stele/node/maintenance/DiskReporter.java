@@ -45,7 +45,11 @@ public final class DiskReporter {
     }
 
     public void onTick(long nowNs) {
-        if (nowNs - nextCheckNs < 0 || !mayReport(state.machine())) {
+        if (nowNs - nextCheckNs < 0) {
+            return;
+        }
+        if (!mayReport(state.machine())) {
+            notShrunkNs = nowNs; // an operator may copy the data during an outage
             return;
         }
         nextCheckNs = nowNs + CHECK_NS;
