@@ -62,7 +62,7 @@ final class LocalCommand implements Callable<Integer> {
         }
         printLine("ready: " + members + " members, data in " + home);
         printLine("endpoints: " + cluster.endpoints());
-        printLine("try: bin/stelectl " + cluster.clientFlags() + " endpoint status -w table");
+        printLine("try: stelectl " + cluster.clientFlags() + " endpoint status -w table");
         if (cluster.awaitEnd()) {
             exitCode = ExitCode.FAILED; // the members exited by themselves
         }
