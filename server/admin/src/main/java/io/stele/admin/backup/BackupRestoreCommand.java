@@ -133,9 +133,11 @@ public final class BackupRestoreCommand implements Callable<Integer> {
         Replay.Result reached = source.replay.result();
         task.print("replayed to revision " + reached.revision() + ", applied at " + Times.format(reached.timeMs()));
         task.print(member.describe(result));
-        task.print("to restore other members to the same state: --to-state "
-                + new StateName(timeline.clusterId(), reached.index(), reached.digest()) + " --bump-revision "
-                + (result.revision() - reached.revision()));
+        if (!member.supersedes()) { // otherwise the other members join the restored member
+            task.print("to restore other members to the same state: --to-state "
+                    + new StateName(timeline.clusterId(), reached.index(), reached.digest()) + " --bump-revision "
+                    + (result.revision() - reached.revision()));
+        }
     }
 
     private StateName state() {

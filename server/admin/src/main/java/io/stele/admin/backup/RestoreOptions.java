@@ -119,6 +119,10 @@ final class RestoreOptions {
         }
     }
 
+    boolean supersedes() {
+        return supersedes;
+    }
+
     String describe(SnapshotRestore.Result result) {
         return "restored " + result.keyCount() + " keys as of revision " + result.revision() + " into " + dataDirectory
                 + ": member " + Long.toHexString(result.identity().memberId())
