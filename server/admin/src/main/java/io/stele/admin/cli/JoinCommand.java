@@ -168,7 +168,12 @@ final class JoinCommand implements Callable<Integer> {
         admitted.install(directory, setup.file()::onChange);
         setup.settings().put("name", admitted.members().get(0).name());
         Host host = setup.converge();
+        boolean hadData = host.hasData();
+        Path oldData = SetAside.nextIn(host.config().dataDirectory());
         SetAside.all(host.config().dataDirectory(), host.config().walDirectory());
+        if (hadData) {
+            setup.file().onChange("set the data aside in " + oldData);
+        }
         setup.finish(host, admitted.members());
     }
 
