@@ -162,7 +162,7 @@ final class ClusterPodCommands {
             if (isDryRun) {
                 PodSettings pod = cluster.place.read();
                 cluster.survey(pod, RecoveryRequest.Kind.RECOVER)
-                        .dryRun(pod.volume().hasData(), notes(pod))
+                        .dryRun(pod.volume().hasData(), notes(pod), "")
                         .forEach(out::println);
                 out.flush();
             } else {

@@ -125,6 +125,11 @@ final class HostFile implements SettingsChange.Command {
         return Duration.ofNanos(durationNs);
     }
 
+    /** What a later command needs to work on this file: nothing, or a flag after a space. */
+    String flag() {
+        return path().equals(Path.of(SystemdUnit.CONFIG_FILE)) ? "" : " --config-file " + path();
+    }
+
     Path path() {
         return file.toAbsolutePath().normalize();
     }

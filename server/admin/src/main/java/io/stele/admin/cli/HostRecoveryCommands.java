@@ -102,7 +102,8 @@ final class HostRecoveryCommands {
             Host host = file.member();
             if (isDryRun) {
                 HostLifecycle lifecycle = new HostLifecycle(host);
-                lifecycle.dryRun(cluster.lost, notes(host, lifecycle)).forEach(file::print);
+                List<String> lines = lifecycle.dryRun(cluster.lost, notes(host, lifecycle), file.flag());
+                lines.forEach(file::print);
                 return 0;
             }
             Closeable lock = file.lock(host);

@@ -168,7 +168,7 @@ public final class HostLifecycle implements HostStop.Site {
     }
 
     /** See {@link RecoveryReport#dryRun}. It stops no member, so one that has moved does not answer. */
-    public List<String> dryRun(List<String> lost, List<String> notes) throws IOException {
+    public List<String> dryRun(List<String> lost, List<String> notes, String ownFlags) throws IOException {
         List<String> all = new ArrayList<>(notes);
         if (host.isKeyless()) {
             all.add("But " + KEYLESS + ".");
@@ -177,7 +177,7 @@ public final class HostLifecycle implements HostStop.Site {
         if (lacksList(survey)) {
             all.add("But " + LIST_UNKNOWN + ".");
         }
-        return report(RecoveryRequest.Kind.RECOVER, lost, survey).dryRun(host.hasData(), all);
+        return report(RecoveryRequest.Kind.RECOVER, lost, survey).dryRun(host.hasData(), all, ownFlags);
     }
 
     /** A host that was set up by hand then has only --initial-cluster, which lacks the members that were added. */

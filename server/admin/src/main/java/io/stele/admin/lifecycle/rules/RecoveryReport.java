@@ -16,8 +16,9 @@ public record RecoveryReport(Survey survey, int self, RecoveryRequest request, I
      * For {@code --dry-run}: each member's state, and then the command with its consequences, or why there is none.
      *
      * @param notes further consequences, which only this pod's disks show
+     * @param ownFlags what follows a command that is to run here
      */
-    public List<String> dryRun(boolean hasData, List<String> notes) {
+    public List<String> dryRun(boolean hasData, List<String> notes, String ownFlags) {
         List<String> lines = new ArrayList<>(states());
         PodStatus electing = RecoveryRule.electable(self, hasData, request.lostPods(), survey);
         RecoveryAdvice advice = RecoveryAdvice.of(survey, self, hasData, request.lostPods());
@@ -41,7 +42,7 @@ public record RecoveryReport(Survey survey, int self, RecoveryRequest request, I
             lines.addAll(new RecoveryReport(survey, self, advised, hasKeys).consequences());
             lines.addAll(notes);
             lines.add(refusal == null ? "To recover, run this here:" : "This command would be refused: " + refusal);
-            lines.add("  " + advice.command());
+            lines.add("  " + advice.command() + ownFlags);
         }
         return lines;
     }

@@ -234,6 +234,6 @@ final class RecoveryPlanTest {
     }
 
     private List<String> dryRun(int self) {
-        return new RecoveryReport(survey(), self, request(), this::isStandby).dryRun(true, List.of());
+        return new RecoveryReport(survey(), self, request(), this::isStandby).dryRun(true, List.of(), "");
     }
 }
