@@ -40,6 +40,7 @@ stop_member() {
 
 await_members() { for i in "$@"; do eventually "m$i is ready" curl -sf "http://10.0.0.$i:2381/readyz"; done; }
 id_of() { stelectl member list | awk -F', ' -v name="$1" '$3 == name { print $1 }'; }
+has_colour() { STELECTL_ENDPOINTS=https://$1:2379 prints '^blue$' stelectl get app/colour --consistency s; }
 certify() { issue "$1" stele-member -addext "subjectAltName=$2" -addext extendedKeyUsage=serverAuth,clientAuth; }
 omit_host_commands() { omit '^stele ' 'needs a cluster from stele init; the scenario "hosts" runs it'; }
 
@@ -179,9 +180,20 @@ id=$(stelectl member list | awk -F', ' '$4 == "https://10.0.0.4:2380" { print $1
 run_when_allowed 'member remove'
 
 page docs/recovery.md#recover-from-quorum-loss
+rm -r m4.data # m4 returns as a learner, which survives with m1
+eventually "m4 is added" stelectl member add m4 --learner --peer-urls https://10.0.0.4:2380
+start_other 4 "--initial-cluster-state existing --initial-cluster $(sed -n 's/^STELE_INITIAL_CLUSTER=//p' "$work/last-attempt.log")"
+eventually "m4 serves" has_colour 10.0.0.4
 for i in 2 3; do stop_member $i; done
 run 'stele recover --dry-run' 'stele recover --lost m[23],m[23]'
 run 'stele recover --lost' Accepted
 systemctl restart stele
 prints '^blue$' stelectl get app/colour
-prints '^1$' eval 'stelectl member list | wc -l'
+eventually "m4 has set its data aside" test -e m4.data/set-aside.diverged
+eventually "m4 has followed" has_colour 10.0.0.4
+prints '^2$' eval 'stelectl member list | wc -l'
+
+page docs/recovery.md#the-recovered-member-is-lost-too
+instead /var/lib/stele/data m4.data
+run 'snapshot salvage'
+stele snapshot status kept.snapshot >/dev/null
