@@ -155,11 +155,23 @@ final class Handshakes {
         if (self.awaitsProof) {
             settleReplica(world, self, peer);
         }
+        if (wasAddedWithout(self, peer)) {
+            onRollback(world, self, peer, self.disk.incarnation);
+        }
         boolean isKnownProcess = (self.disk.rememberedProcesses & peer.bit()) != 0;
         if (flaw == Flaw.NO_RISE_AFTER_A_CHANGE && isKnownProcess && peer.forgot == 0) {
             acknowledger(self, peer); // the promise to detect an image stays, although no new number backs it
         }
         return true;
+    }
+
+    /** The peer's number need not show that: it may have met the member only on another, emptied disk. */
+    private static boolean wasAddedWithout(Host self, Host peer) {
+        return self.isSoleVoter()
+                && !self.isChangePending()
+                && !self.disk.hasFloor()
+                && self.lacks(peer)
+                && self.timelineId().matches(peer.timelineId());
     }
 
     private static boolean mayBeReplica(World world, Host self, Host peer) {
@@ -206,7 +218,7 @@ final class Handshakes {
                 self.isAcknowledged |= areQuorum(world, self, self.acknowledgedBy);
                 self.acknowledgedBy = self.isAcknowledged ? 0 : self.acknowledgedBy;
             }
-            case DISK_ROLLED_BACK -> onRollback(world, self, peer);
+            case DISK_ROLLED_BACK -> onRollback(world, self, peer, peer.disk.remembered[self.id]);
             case PROCESS_ROLLED_BACK -> throw new AssertionError("no process was rolled back:" + world.trace);
             case EARLIER -> {}
         }
@@ -251,7 +263,7 @@ final class Handshakes {
                 && world.commitsOf(self).size() == world.commits.size();
     }
 
-    private void onRollback(World world, Host self, Host peer) {
+    private void onRollback(World world, Host self, Host peer, long usedIncarnation) {
         world.require(!isKnownFromAnAbandonedBootstrap(world, self, peer), Property.NO_FALSE_ROLLBACK);
         abstain(world, self, peer);
         TimelineId timelineId = peer.report().timelineId();
@@ -260,7 +272,7 @@ final class Handshakes {
             saveTimelineId(world, self, timelineId);
         }
         self.disk.incarnation = 1;
-        self.usedIncarnation = peer.disk.remembered[self.id];
+        self.usedIncarnation = usedIncarnation;
         self.isAcknowledged = false;
         self.answeredBy = 0;
         self.acknowledgedBy = 0;
