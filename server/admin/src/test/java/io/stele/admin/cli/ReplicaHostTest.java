@@ -151,8 +151,7 @@ class ReplicaHostTest {
             Files.move(replica.host().config().dataDirectory(), path.resolve("lost"));
         }
 
-        String token = token("restore", "--lost=r1").lines().findFirst().orElseThrow();
-        run(replica, "join", token, "--set-aside", "--ignore-checks=disk,clock");
+        run(replica, "join", token("restore", "--lost=r1"), "--set-aside", "--ignore-checks=disk,clock");
 
         assertPlainReplica();
     }
@@ -224,7 +223,7 @@ class ReplicaHostTest {
     }
 
     private String token(String... command) {
-        return run(voter, command).strip().replaceFirst("(?s).* ", "");
+        return run(voter, command).replaceFirst("(?s).*(stele1_\\S+).*", "$1");
     }
 
     private String setUp(ServedHost host, String... command) throws IOException {
