@@ -51,8 +51,9 @@ public final class UsageMeter implements ReplyMeter {
         billing.addHits(caller, principal, count, bytes, executionNs);
     }
 
+    /** A refused request may have no type. */
     private static boolean isRead(RequestType type) {
-        return type.has(Trait.RATED_AS_READ);
+        return type != null && type.has(Trait.RATED_AS_READ);
     }
 
     @Override
