@@ -220,12 +220,12 @@ final class PeerStream {
         return SendResult.BACK_PRESSURED;
     }
 
-    /** Offers a header and a body, unless the stream lacks its keys, or its plaintext is no longer allowed. */
+    /** Offers a header and a body, unless the stream lacks its keys, or is plaintext and should be encrypted. */
     private long publish(SessionKeys session, DirectBuffer header, DirectBuffer body, int offset, int length) {
         if (!isEncrypted) {
-            return keys.allowsPlaintext()
-                    ? publication.offer(header, 0, PeerFrameDescriptor.HEADER_LENGTH, body, offset, length, null)
-                    : Publication.NOT_CONNECTED;
+            return keys.shouldEncrypt()
+                    ? Publication.NOT_CONNECTED
+                    : publication.offer(header, 0, PeerFrameDescriptor.HEADER_LENGTH, body, offset, length, null);
         }
         if (session == null) {
             return Publication.NOT_CONNECTED;

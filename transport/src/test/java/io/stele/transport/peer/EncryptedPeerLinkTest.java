@@ -37,6 +37,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,6 +113,25 @@ class EncryptedPeerLinkTest {
         });
         assertEquals(List.of(), restarted.received.reportedDuplicateBy);
         assertFalse(one.tap.hasSeen("secret") || two.tap.hasSeen("secret") || restarted.tap.hasSeen("secret"));
+    }
+
+    @Test
+    void shouldSendNoNewFrameInPlaintextOnceThereAreKeys() throws IOException {
+        Member one = new Member(1, trusted("one"), freePort());
+        Member two = new Member(2, trusted("two"), freePort());
+        introduce(one, two, false);
+        deliver(one, two, "visible");
+        deliver(two, one, "visible");
+        long stoppedNs = nowNs();
+        one.clock = () -> stoppedNs; // its next tick would close the plaintext streams
+
+        introduce(one, two, true);
+        until(() -> one.link.keysOf(2).forSending() != null);
+
+        assertEquals(SendResult.NOT_CONNECTED, one.send(2, "secret"));
+        one.clock = this::nowNs;
+        deliver(one, two, "secret");
+        assertFalse(one.tap.hasSeen("secret") || two.tap.hasSeen("secret"));
     }
 
     @Test
@@ -465,6 +485,7 @@ class EncryptedPeerLinkTest {
         private final AeronPeerLink link;
         private final NettyClientLink listener;
         private final UdpTap tap;
+        private volatile NanoClock clock = EncryptedPeerLinkTest.this::nowNs;
 
         Member(long id, TlsContext tls, int port) throws IOException {
             this(id, tls, port, port);
@@ -486,7 +507,7 @@ class EncryptedPeerLinkTest {
                     .dialer(new PeerDialer(tls))
                     .offload(new LinuxUdpOffload())
                     .log(warnings::add);
-            context.clock = EncryptedPeerLinkTest.this::nowNs;
+            context.clock = () -> clock.nanoTime();
             context.livenessNs = livenessNs;
             if (keepsStreams) {
                 context.graceNs = TimeUnit.HOURS.toNanos(1);
