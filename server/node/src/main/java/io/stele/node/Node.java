@@ -310,7 +310,7 @@ public final class Node implements AutoCloseable {
 
     /** Whether a recovery has kept this member, which must be closed and opened again to follow it; any thread. */
     public boolean isKept() {
-        return timelineCheck.successor() != null;
+        return timelineCheck.isKept();
     }
 
     /** When this read replica last had all acknowledged writes, on the node's clock; empty if never. Any thread. */
@@ -387,7 +387,7 @@ public final class Node implements AutoCloseable {
             if (clean && !state.isFenced() && !fileGuard.isLost()) {
                 state.finalCheckpoint();
             }
-            if (isKept()) {
+            if (timelineCheck.successor() != null) {
                 TimelineFile.save(files, TimelineFile.SUCCESSOR, timelineCheck.successor());
             }
         } finally {

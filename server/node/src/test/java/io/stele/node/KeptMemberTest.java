@@ -150,6 +150,32 @@ final class KeptMemberTest {
         assertEquals("ok", m1.putNow("owner", "new"));
     }
 
+    /** A sole voter needs no peer, so it commits until its process restarts it. */
+    @Test
+    void shouldLeaveItsDataToASoleVoterThatWritesAfterItLearnsOfTheRecovery() {
+        Member sole = cluster.leader();
+        for (Member voter : voters) {
+            if (voter != sole) {
+                assertEquals("ok", sole.change(MemberOperation.REMOVE, voter.id(), ""));
+                voter.kill();
+            }
+        }
+        cluster.untilCaughtUp(r1, sole);
+        List<KeptMember> kept = List.of(sole.host.compare(false));
+        r1.stop();
+        r1.keptMembers = kept;
+        r1.start();
+        r1.keptMembers = null;
+        cluster.until("the sole voter is kept", sole.node::isKept);
+        assertEquals("ok", sole.putNow("late", "the recovery lacks it"));
+        long revision = sole.machine().revision();
+
+        sole.restart();
+
+        assertStaysLost(sole);
+        assertEquals(revision, sole.machine().revision());
+    }
+
     @Test
     void shouldFollowLaterThroughAnotherMember() {
         Member m1 = voters.get(0);

@@ -51,6 +51,7 @@ public final class TimelineCheck {
     private long nextRoundNs;
     private volatile TimelineReport published;
     private volatile TimelineReport successor;
+    private LogEnd keptLog;
 
     /**
      * Stops the member at once if it was lost before this start.
@@ -103,14 +104,22 @@ public final class TimelineCheck {
         return new TimelineReport(report.member(), report.timelines(), removal.factsFor(sender.memberId()));
     }
 
-    /** See {@link RemovalCheck#shouldStop}. A member that has a {@link #successor} leaves its timeline too. */
+    /** See {@link RemovalCheck#shouldStop}. A member that {@link #isKept} stops too. */
     public boolean isRemoved(long nowNs) {
         return successor != null || removal.shouldStop(nowNs);
     }
 
-    /** The report by which this member follows a recovery that has kept it; null if there is none. Any thread. */
+    /** Whether a recovery has kept this member, which must restart; any thread. */
+    public boolean isKept() {
+        return successor != null;
+    }
+
+    /**
+     * The report by which this member follows a recovery that has kept it. Null if there is none, or if the log has
+     * moved since: a sole voter commits without its peers until it stops. Call it after the node's thread has ended.
+     */
     public TimelineReport successor() {
-        return successor;
+        return logEnd().equals(keptLog) ? successor : null;
     }
 
     public void onTick(long nowNs) {
@@ -172,8 +181,8 @@ public final class TimelineCheck {
         MemberTimeline lostTo = isListed ? TimelineQueryRule.lostTo(own, target.memberId(), answer) : null;
         if (isListed) {
             removal.onAnswer(own, target.memberId(), answer, nowNs);
-            LogEnd end = new LogEnd(log.lastTerm(), log.status().lastIndex());
-            if (TimelineQueryRule.isKept(own, end, target.memberId(), answer)) {
+            if (TimelineQueryRule.isKept(own, logEnd(), target.memberId(), answer)) {
+                keptLog = logEnd();
                 successor = new TimelineReport(other, answer.timelines());
                 peers.isolate();
             }
@@ -208,6 +217,10 @@ public final class TimelineCheck {
                 + PrintableText.of(String.join(",", timelines.lostTo().peerUrls()))
                 + "; it keeps its data and serves no requests; follow 'A member was declared lost' in"
                 + " docs/recovery.md");
+    }
+
+    private LogEnd logEnd() {
+        return new LogEnd(log.lastTerm(), log.status().lastIndex());
     }
 
     private TimelineReport report() {
